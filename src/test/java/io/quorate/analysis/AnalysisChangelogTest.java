@@ -17,8 +17,8 @@ class AnalysisChangelogTest {
     private static final String HEALTHY = "db1\n+ db2";
     private static final String DEAD = "db1 refused\n+ db2 io-error";
 
-    private static AnalysisChangelog after(AnalysisChangelog log, String drawing, int second) {
-        Topology topology = Topologies.parse(drawing, NOW.plusSeconds(second));
+    private static AnalysisChangelog after(AnalysisChangelog log, String topologyText, int second) {
+        Topology topology = Topologies.parse(topologyText, NOW.plusSeconds(second));
         return log.after(
                 topology,
                 Analyzer.analyze(topology, AnalysisSettings.DEFAULT, NOW.plusSeconds(second)),

@@ -12,25 +12,27 @@ import org.junit.jupiter.api.Test;
 class AnalysisMemoryTest {
 
     private static final Instant NOW = Topologies.NOW;
-    private static final AnalysisMemory FRESH = AnalysisMemory.startingAt(NOW.minusSeconds(60));
+    private static final AnalysisMemory EMPTY_MEMORY = AnalysisMemory.startingAt(NOW.minusSeconds(60));
 
     /** A topology in which db2 was probed exactly at the given second. */
-    private static Topology at(int second, String db2) {
+    private static Topology topologyAt(int second, String db2) {
         return Topologies.parse("db1\n+ db2 seen=0s " + db2, NOW.plusSeconds(second));
     }
 
     @Test
-    void datesAStateFromTheFirstOfConsecutiveProbes() {
-        AnalysisMemory memory =
-                FRESH.after(at(0, "")).after(at(1, "io-connecting")).after(at(3, "io-connecting"));
+    void stateSinceIsTheFirstOfTheConsecutiveProbesWithThatState() {
+        AnalysisMemory memory = EMPTY_MEMORY
+                .after(topologyAt(0, ""))
+                .after(topologyAt(1, "io-connecting"))
+                .after(topologyAt(3, "io-connecting"));
 
         assertThat(memory.stateSince(key("db2"))).contains(NOW.plusSeconds(1));
-        assertThat(memory.after(at(4, "")).stateSince(key("db2"))).contains(NOW.plusSeconds(4));
+        assertThat(memory.after(topologyAt(4, "")).stateSince(key("db2"))).contains(NOW.plusSeconds(4));
     }
 
     @Test
     void aFailedProbeKeepsTheStateHistory() {
-        AnalysisMemory memory = FRESH.after(at(0, "io-connecting"));
+        AnalysisMemory memory = EMPTY_MEMORY.after(topologyAt(0, "io-connecting"));
 
         Topology unreachable =
                 Topologies.parse("db1\n+ db2 io-connecting timeout failing=1s seen=2s", NOW.plusSeconds(2));
@@ -39,7 +41,8 @@ class AnalysisMemoryTest {
 
     @Test
     void detectsEventsReceivedBetweenTwoProbes() {
-        AnalysisMemory memory = FRESH.after(at(0, "read=bin.000001:100")).after(at(2, "read=bin.000001:200"));
+        AnalysisMemory memory =
+                EMPTY_MEMORY.after(topologyAt(0, "read=bin.000001:100")).after(topologyAt(2, "read=bin.000001:200"));
 
         assertThat(memory.hasReceived(key("db2"), NOW, Duration.ofSeconds(2))).isTrue();
         assertThat(memory.hasReceived(key("db2"), NOW.plusSeconds(1), Duration.ofSeconds(2)))
@@ -49,16 +52,17 @@ class AnalysisMemoryTest {
 
     @Test
     void ignoresEventsReceivedBeforeTheWindow() {
-        AnalysisMemory memory = FRESH.after(at(0, "read=bin.000001:100"))
-                .after(at(2, "read=bin.000001:200"))
-                .after(at(5, "read=bin.000001:200"));
+        AnalysisMemory memory = EMPTY_MEMORY
+                .after(topologyAt(0, "read=bin.000001:100"))
+                .after(topologyAt(2, "read=bin.000001:200"))
+                .after(topologyAt(5, "read=bin.000001:200"));
 
         assertThat(memory.hasReceived(key("db2"), NOW, Duration.ofSeconds(2))).isFalse();
     }
 
     @Test
     void aChangeOfSourceResetsTheHistory() {
-        AnalysisMemory memory = FRESH.after(at(0, "io-connecting"));
+        AnalysisMemory memory = EMPTY_MEMORY.after(topologyAt(0, "io-connecting"));
         Topology moved = Topologies.parse("db1\ndb9\n+ db2 seen=0s io-connecting", NOW.plusSeconds(5));
 
         assertThat(memory.after(moved).stateSince(key("db2"))).contains(NOW.plusSeconds(5));
@@ -67,21 +71,24 @@ class AnalysisMemoryTest {
     @Test
     void ignoresProbesFromBeforeTheNodeStarted() {
         assertThat(AnalysisMemory.startingAt(NOW.plusSeconds(1))
-                        .after(at(0, ""))
+                        .after(topologyAt(0, ""))
                         .stateSince(key("db2")))
                 .isEmpty();
     }
 
     @Test
     void forgetsServersThatAreGone() {
-        assertThat(FRESH.after(at(0, "")).after(Topologies.parse("db1", NOW)).stateSince(key("db2")))
+        assertThat(EMPTY_MEMORY
+                        .after(topologyAt(0, ""))
+                        .after(Topologies.parse("db1", NOW))
+                        .stateSince(key("db2")))
                 .isEmpty();
     }
 
     @Test
     void anUnchangedTopologyReturnsTheSameInstance() {
-        AnalysisMemory memory = FRESH.after(at(0, ""));
+        AnalysisMemory memory = EMPTY_MEMORY.after(topologyAt(0, ""));
 
-        assertThat(memory.after(at(0, ""))).isSameAs(memory);
+        assertThat(memory.after(topologyAt(0, ""))).isSameAs(memory);
     }
 }

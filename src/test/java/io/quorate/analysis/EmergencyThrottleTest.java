@@ -17,8 +17,8 @@ class EmergencyThrottleTest {
         return action(kind, "db1", minInterval);
     }
 
-    private static EmergencyAction action(EmergencyAction.Kind kind, String about, Duration minInterval) {
-        return new EmergencyAction(kind, List.of(key("db2"), key("db3")), key(about), minInterval, "a test");
+    private static EmergencyAction action(EmergencyAction.Kind kind, String source, Duration minInterval) {
+        return new EmergencyAction(kind, List.of(key("db2"), key("db3")), key(source), minInterval, "a test");
     }
 
     private static final EmergencyAction READ = action(EmergencyAction.Kind.RE_READ_REPLICAS, Duration.ofMillis(200));

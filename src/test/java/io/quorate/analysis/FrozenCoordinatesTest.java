@@ -14,8 +14,8 @@ class FrozenCoordinatesTest {
     private static final Duration THRESHOLD = Duration.ofSeconds(10);
     private static final String WAITING = "db1 semi-sync-active wait=1 clients=0 ";
 
-    private static Topology at(int second, String drawing) {
-        return Topologies.parse(drawing, time(second));
+    private static Topology topologyAt(int second, String topologyText) {
+        return Topologies.parse(topologyText, time(second));
     }
 
     private static Instant time(int second) {
@@ -28,25 +28,28 @@ class FrozenCoordinatesTest {
 
     @Test
     void coordinatesAreFrozenAfterTheThreshold() {
-        FrozenCoordinates frozen = FrozenCoordinates.NONE.after(at(0, WAITING));
-        assertThat(isFrozen(frozen.after(at(10, WAITING)), at(10, WAITING))).isFalse();
-        assertThat(isFrozen(frozen.after(at(11, WAITING)), at(11, WAITING))).isTrue();
+        FrozenCoordinates frozen = FrozenCoordinates.NONE.after(topologyAt(0, WAITING));
+        assertThat(isFrozen(frozen.after(topologyAt(10, WAITING)), topologyAt(10, WAITING)))
+                .isFalse();
+        assertThat(isFrozen(frozen.after(topologyAt(11, WAITING)), topologyAt(11, WAITING)))
+                .isTrue();
     }
 
     @Test
     void unchangedCoordinatesStayFrozenIndefinitely() {
         FrozenCoordinates frozen = FrozenCoordinates.NONE;
         for (int second = 0; second <= 600; second += 5) {
-            frozen = frozen.after(at(second, WAITING));
+            frozen = frozen.after(topologyAt(second, WAITING));
         }
-        assertThat(isFrozen(frozen, at(600, WAITING))).isTrue();
+        assertThat(isFrozen(frozen, topologyAt(600, WAITING))).isTrue();
     }
 
     @Test
     void newCoordinatesRestartTheTimer() {
-        FrozenCoordinates frozen =
-                FrozenCoordinates.NONE.after(at(0, WAITING)).after(at(9, WAITING + "binlog=bin.000001:2000"));
-        Topology later = at(12, WAITING + "binlog=bin.000001:2000");
+        FrozenCoordinates frozen = FrozenCoordinates.NONE
+                .after(topologyAt(0, WAITING))
+                .after(topologyAt(9, WAITING + "binlog=bin.000001:2000"));
+        Topology later = topologyAt(12, WAITING + "binlog=bin.000001:2000");
 
         assertThat(isFrozen(frozen.after(later), later)).isFalse();
     }
@@ -54,25 +57,26 @@ class FrozenCoordinatesTest {
     @Test
     void enoughSemiSyncReplicasResetTheTimer() {
         FrozenCoordinates frozen = FrozenCoordinates.NONE
-                .after(at(0, WAITING))
-                .after(at(5, "db1 semi-sync-active wait=1 clients=1"))
-                .after(at(6, WAITING));
+                .after(topologyAt(0, WAITING))
+                .after(topologyAt(5, "db1 semi-sync-active wait=1 clients=1"))
+                .after(topologyAt(6, WAITING));
 
-        assertThat(isFrozen(frozen.after(at(15, WAITING)), at(15, WAITING))).isFalse();
+        assertThat(isFrozen(frozen.after(topologyAt(15, WAITING)), topologyAt(15, WAITING)))
+                .isFalse();
     }
 
     @Test
     void timeWhileUnreachableDoesNotCount() {
-        FrozenCoordinates frozen = FrozenCoordinates.NONE.after(at(0, WAITING));
-        Topology unreachable = at(60, WAITING + "timeout failing=58s seen=59s");
+        FrozenCoordinates frozen = FrozenCoordinates.NONE.after(topologyAt(0, WAITING));
+        Topology unreachable = topologyAt(60, WAITING + "timeout failing=58s seen=59s");
 
         assertThat(isFrozen(frozen.after(unreachable), unreachable)).isFalse();
     }
 
     @Test
     void unchangedCoordinatesReturnTheSameInstance() {
-        FrozenCoordinates frozen = FrozenCoordinates.NONE.after(at(0, WAITING));
+        FrozenCoordinates frozen = FrozenCoordinates.NONE.after(topologyAt(0, WAITING));
 
-        assertThat(frozen.after(at(3, WAITING))).isSameAs(frozen);
+        assertThat(frozen.after(topologyAt(3, WAITING))).isSameAs(frozen);
     }
 }

@@ -20,28 +20,28 @@ class RandomTopologyTest {
     private static final AnalysisSettings ALL_RECOVERIES_ENABLED = settings();
 
     private static AnalysisSettings settings() {
-        AnalysisSettings d = AnalysisSettings.DEFAULT;
+        AnalysisSettings defaults = AnalysisSettings.DEFAULT;
         return new AnalysisSettings(
-                d.pollPeriod(),
-                d.reasonableCheck(),
-                d.reasonableLag(),
-                d.lockedSemiSyncAfter(),
+                defaults.pollPeriod(),
+                defaults.reasonableCheck(),
+                defaults.reasonableLag(),
+                defaults.lockedSemiSyncAfter(),
                 true,
                 true,
                 true,
                 Duration.ofSeconds(30),
                 false,
                 List.of(),
-                d.confirmation(),
-                d.hungAfter(),
-                d.stuckAfter(),
-                d.reconnectTimeout());
+                defaults.confirmation(),
+                defaults.hungAfter(),
+                defaults.stuckAfter(),
+                defaults.reconnectTimeout());
     }
 
     private static void forEachTopology(BiConsumer<String, Topology> check) {
         for (long seed = 1; seed <= TOPOLOGIES; seed++) {
-            String drawing = new RandomDrawing(seed).draw();
-            check.accept("seed " + seed + ":\n" + drawing, Topologies.parse(drawing));
+            String topologyText = new RandomTopologyText(seed).generate();
+            check.accept("seed " + seed + ":\n" + topologyText, Topologies.parse(topologyText));
         }
     }
 
@@ -56,22 +56,24 @@ class RandomTopologyTest {
 
     @Test
     void everyTopologyIsDiagnosed() {
-        forEachTopology((drawn, topology) -> {
+        forEachTopology((description, topology) -> {
             try {
                 for (Diagnosis diagnosis : Analyzer.analyze(topology, ALL_RECOVERIES_ENABLED, Topologies.NOW)) {
-                    assertThat(diagnosis.description()).as(drawn).isNotBlank();
-                    assertThat(diagnosis.actionability().reason()).as(drawn).isNotBlank();
-                    assertThat(diagnosis.toString()).as(drawn).isNotBlank();
+                    assertThat(diagnosis.description()).as(description).isNotBlank();
+                    assertThat(diagnosis.actionability().reason())
+                            .as(description)
+                            .isNotBlank();
+                    assertThat(diagnosis.toString()).as(description).isNotBlank();
                 }
             } catch (RuntimeException e) {
-                throw new AssertionError(drawn, e);
+                throw new AssertionError(description, e);
             }
         });
     }
 
     @Test
     void overlappingRulesHaveADeclaredPrecedence() {
-        forEachTopology((drawn, topology) -> topology.members().forEach(member -> {
+        forEachTopology((description, topology) -> topology.members().forEach(member -> {
             Facts facts = facts(member, topology);
             List<DiagnosisCode> matching = Rules.TABLE.ordered().stream()
                     .filter(rule -> rule.matches(facts))
@@ -79,7 +81,7 @@ class RandomTopologyTest {
                     .toList();
             for (int i = 0; i + 1 < matching.size(); i++) {
                 assertThat(Rules.TABLE.comesBefore(matching.get(i), matching.get(i + 1)))
-                        .as(drawn + matching.get(i) + " and " + matching.get(i + 1) + " hold for " + member.key())
+                        .as(description + matching.get(i) + " and " + matching.get(i + 1) + " hold for " + member.key())
                         .isTrue();
             }
         }));
@@ -90,34 +92,34 @@ class RandomTopologyTest {
         List<Rule> shuffled = new ArrayList<>(Rules.all());
         Collections.shuffle(shuffled, new Random(7));
         RuleTable table = RuleTable.of(shuffled);
-        forEachTopology((drawn, topology) -> topology.members().forEach(member -> {
+        forEachTopology((description, topology) -> topology.members().forEach(member -> {
             Facts facts = facts(member, topology);
             assertThat(table.firstMatch(facts).map(Rule::code))
-                    .as(drawn)
+                    .as(description)
                     .isEqualTo(Rules.TABLE.firstMatch(facts).map(Rule::code));
         }));
     }
 
     @Test
     void anActionableFailureNeedsAConfirmingAndNoContradictingReplica() {
-        forEachTopology((drawn, topology) -> {
+        forEachTopology((description, topology) -> {
             for (Diagnosis diagnosis : Analyzer.analyze(topology, ALL_RECOVERIES_ENABLED, Topologies.NOW)) {
                 if (diagnosis.isActionable() && diagnosis.code().handling() == Handling.RECOVER_IF_CONFIRMED) {
                     Facts facts = diagnosis.facts();
-                    assertThat(facts.isValid()).as(drawn).isFalse();
+                    assertThat(facts.isValid()).as(description).isFalse();
                     assertThat(facts.replicaReports())
-                            .as(drawn)
+                            .as(description)
                             .anyMatch(report -> report.replicaEvidence().confirmsFailure());
                     assertThat(facts.replicaReports())
-                            .as(drawn)
+                            .as(description)
                             .noneMatch(report -> report.replicaEvidence().contradictsFailure()
                                     || report.replicaEvidence().isUndecided());
                     assertThat(facts.replicaReports())
-                            .as(drawn)
+                            .as(description)
                             .filteredOn(report -> report.replicaEvidence().confirmsFailure())
                             .allMatch(report -> wasProbedSinceFailure(report, facts));
                     assertThat(facts.failure().orElseThrow().isUnreachable())
-                            .as(drawn)
+                            .as(description)
                             .isTrue();
                 }
             }
@@ -145,7 +147,7 @@ class RandomTopologyTest {
         missing.remove(DiagnosisCode.INCOMPLETE_REPLICA);
         missing.remove(DiagnosisCode.PRIMARY_IDENTITY_CHANGED);
         missing.remove(DiagnosisCode.MULTIPLE_WRITABLE_PRIMARIES);
-        forEachTopology((drawn, topology) -> topology.members()
+        forEachTopology((description, topology) -> topology.members()
                 .forEach(member -> missing.remove(Rules.TABLE
                         .firstMatch(facts(member, topology))
                         .map(Rule::code)
@@ -156,8 +158,8 @@ class RandomTopologyTest {
 
     @Test
     void analysisIsDeterministic() {
-        forEachTopology(
-                (drawn, topology) -> assertThat(lines(topology)).as(drawn).isEqualTo(lines(topology)));
+        forEachTopology((description, topology) ->
+                assertThat(lines(topology)).as(description).isEqualTo(lines(topology)));
     }
 
     private static List<String> lines(Topology topology) {

@@ -51,7 +51,7 @@ public record Scenario(
     static final Path FOLDER = Path.of("src/test/resources/scenarios/analysis");
 
     /** The topology at {@code earlier} before the time of the analysis. */
-    public record Snapshot(Duration earlier, String drawing) {}
+    public record Snapshot(Duration earlier, String topologyText) {}
 
     /** Reads the scenarios in the folder, sorted by file name. */
     public static List<Scenario> all(Path folder) {
@@ -116,13 +116,13 @@ public record Scenario(
         List<String> lines = new ArrayList<>(settings);
         snapshots.forEach(snapshot -> {
             lines.add("--- " + snapshot.earlier());
-            snapshot.drawing().lines().forEach(lines::add);
+            snapshot.topologyText().lines().forEach(lines::add);
         });
         return lines;
     }
 
     public Topology topology() {
-        return Topologies.parse(snapshots.get(snapshots.size() - 1).drawing(), Topologies.NOW);
+        return Topologies.parse(snapshots.get(snapshots.size() - 1).topologyText(), Topologies.NOW);
     }
 
     public List<Diagnosis> diagnose() {
@@ -131,15 +131,15 @@ public record Scenario(
                 .orElse(Instant.EPOCH);
         AnalysisMemory memory = AnalysisMemory.startingAt(started);
         for (Snapshot snapshot : snapshots) {
-            memory = memory.after(Topologies.parse(snapshot.drawing(), Topologies.NOW.minus(snapshot.earlier())));
+            memory = memory.after(Topologies.parse(snapshot.topologyText(), Topologies.NOW.minus(snapshot.earlier())));
         }
         if (settings.contains("reconnects-failed")) {
             for (Member replica : topology().members()) {
                 Optional<InstanceKey> source = replica.observation().upstream();
                 if (source.isPresent() && IoState.of(replica.instance().orElseThrow()) == IoState.LOST_CONNECTION) {
-                    Instant at = replica.observation().lastSeen().orElseThrow();
-                    memory = memory.after(
-                            new ForcedReconnect(replica.key(), source.get(), at, at, ForcedReconnect.Result.FAILED));
+                    Instant probeTime = replica.observation().lastSeen().orElseThrow();
+                    memory = memory.after(new ForcedReconnect(
+                            replica.key(), source.get(), probeTime, probeTime, ForcedReconnect.Result.FAILED));
                 }
             }
         }
@@ -149,15 +149,15 @@ public record Scenario(
     /** Adds as many failed write probes on the primary as a setting such as {@code failed-writes=2} specifies. */
     private AnalysisMemory withWrites(AnalysisMemory memory) {
         InstanceKey primary = topology().primary().orElseThrow().key();
-        AnalysisMemory after = memory;
+        AnalysisMemory updated = memory;
         for (int i = setting("failed-writes=").map(Integer::valueOf).orElse(0); i > 0; i--) {
-            Instant began = Topologies.NOW.minusSeconds(5L * i);
-            after = after.after(
+            Instant startedAt = Topologies.NOW.minusSeconds(5L * i);
+            updated = updated.after(
                     settings.contains("somebody-locks")
-                            ? WriteCheckResult.failed(primary, began, "Waiting for global read lock")
-                            : WriteCheckResult.unable(primary, began, "Waiting for disk space"));
+                            ? WriteCheckResult.failed(primary, startedAt, "Waiting for global read lock")
+                            : WriteCheckResult.unable(primary, startedAt, "Waiting for disk space"));
         }
-        return after;
+        return updated;
     }
 
     public AnalysisSettings analysisSettings() {

@@ -32,12 +32,12 @@ class ScenarioTest {
                 .filter(line -> !line.startsWith(" ") && !line.equals("nothing"))
                 .toList();
         assertThat(diagnoses).as(report).hasSameSizeAs(summaryLines);
-        int at = -1;
+        int diagnosisIndex = -1;
         for (String line : scenario.expected()) {
             if (line.startsWith(" ")) {
-                checkDetail(line.strip(), diagnoses.get(at), report);
+                checkDetail(line.strip(), diagnoses.get(diagnosisIndex), report);
             } else if (!line.equals("nothing")) {
-                checkSummary(line, diagnoses.get(++at), report);
+                checkSummary(line, diagnoses.get(++diagnosisIndex), report);
             }
         }
     }
@@ -156,10 +156,10 @@ class ScenarioTest {
     void aNearMissDiffersByOneLine() {
         for (Scenario scenario : SCENARIOS) {
             if (!scenario.nearMiss().isEmpty()) {
-                Scenario other = Scenario.read(Scenario.FOLDER.resolve(scenario.baseScenario()));
-                assertThat(other.shownCode()).as(scenario.name()).isEqualTo(scenario.nearMiss());
-                assertThat(differences(scenario.givenLines(), other.givenLines()))
-                        .as("lines in which " + scenario + " and " + other + " differ")
+                Scenario baseScenario = Scenario.read(Scenario.FOLDER.resolve(scenario.baseScenario()));
+                assertThat(baseScenario.shownCode()).as(scenario.name()).isEqualTo(scenario.nearMiss());
+                assertThat(differences(scenario.givenLines(), baseScenario.givenLines()))
+                        .as("lines in which " + scenario + " and " + baseScenario + " differ")
                         .isEqualTo(1);
             }
         }

@@ -16,13 +16,13 @@ class WaitingReplicasTest {
      * far.
      */
     private static List<InstanceKey> reconnected(String outage, String replica, int seconds) {
-        Topology back = Topologies.parse("db1\n+ db2 " + replica);
+        Topology afterReturn = Topologies.parse("db1\n+ db2 " + replica);
         AnalysisMemory memory = AnalysisMemory.startingAt(Instant.EPOCH)
                 .after(Topologies.parse("db1 failing=2s " + outage + "\n+ db2", Topologies.NOW.minusSeconds(4)))
                 .after(Topologies.parse(
                         "db1 failing=4s " + outage + "\n+ db2 " + replica, Topologies.NOW.minusSeconds(2)))
-                .after(back);
-        return WaitingReplicas.of(back, memory, Topologies.NOW.plusSeconds(seconds)).stream()
+                .after(afterReturn);
+        return WaitingReplicas.of(afterReturn, memory, Topologies.NOW.plusSeconds(seconds)).stream()
                 .flatMap(action -> action.targets().stream())
                 .toList();
     }
@@ -34,7 +34,7 @@ class WaitingReplicasTest {
     }
 
     @Test
-    void aReplicaOfARestartedSourceIsReconnectedUntilItHasRetriedByItself() {
+    void aReplicaOfARestartedSourceIsReconnectedUntilItsConnectRetryHasPassed() {
         assertThat(reconnected("refused", "io-error", 0)).containsExactly(Topologies.key("db2"));
         assertThat(reconnected("refused", "io-error", 40)).containsExactly(Topologies.key("db2"));
         assertThat(reconnected("refused", "io-error", 70)).isEmpty();
@@ -47,8 +47,8 @@ class WaitingReplicasTest {
         assertThat(actionsOfANewNode("db1 uptime=10s downtime\n+ db2 io-error")).isEmpty();
     }
 
-    private static List<EmergencyAction> actionsOfANewNode(String drawing) {
-        Topology topology = Topologies.parse(drawing);
+    private static List<EmergencyAction> actionsOfANewNode(String topologyText) {
+        Topology topology = Topologies.parse(topologyText);
         return WaitingReplicas.of(
                 topology, AnalysisMemory.startingAt(Instant.EPOCH).after(topology), Topologies.NOW);
     }

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 /** A write probe must not create a transaction that only one server has. */
 class WriteTargetTest {
 
-    private static Optional<InstanceKey> target(String drawing) {
-        return WriteTarget.of(Topologies.parse(drawing), Topologies.NOW);
+    private static Optional<InstanceKey> target(String topologyText) {
+        return WriteTarget.of(Topologies.parse(topologyText), Topologies.NOW);
     }
 
     @Test

@@ -33,7 +33,7 @@ class JsonTest {
     }
 
     @Test
-    void alwaysHasTheThreeKeysOfTheEnvelope() {
+    void envelopeAlwaysHasCodeMessageAndDetails() {
         assertThat(text(Envelope.error("no"))).isEqualTo("{\"Code\":\"ERROR\",\"Message\":\"no\",\"Details\":null}");
         assertThat(text(Envelope.ok("yes", Json.number(3))))
                 .isEqualTo("{\"Code\":\"OK\",\"Message\":\"yes\",\"Details\":3}");

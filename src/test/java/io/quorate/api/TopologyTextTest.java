@@ -64,12 +64,12 @@ class TopologyTextTest {
 
     @Test
     void drawsCoPrimariesAsSeparateBranches() {
-        Topology ring = SampleServers.topology(
+        Topology coPrimaries = SampleServers.topology(
                 "db1:3306",
                 SampleServers.seen(SampleServers.replica("db1", "db2", "db2")),
                 SampleServers.seen(SampleServers.replica("db2", "db1", "db1", "db3")),
                 SampleServers.seen(SampleServers.replica("db3", "db2")));
-        assertThat(text(ring).plain()).isEqualTo("""
+        assertThat(text(coPrimaries).plain()).isEqualTo("""
                         + db1:3306   [0s,ok,8.0.31,ro,ROW,>>,GTID]
                         + db2:3306   [0s,ok,8.0.31,ro,ROW,>>,GTID]
                           + db3:3306 [0s,ok,8.0.31,ro,ROW,>>,GTID]""");

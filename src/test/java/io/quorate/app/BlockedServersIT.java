@@ -28,14 +28,14 @@ class BlockedServersIT {
 
     /** The lock is held until the returned connection is closed. */
     private static Connection lock(SandboxServer server, String statement) throws SQLException {
-        Connection backup = DriverManager.getConnection(
+        Connection connection = DriverManager.getConnection(
                 "jdbc:mysql://" + server.key() + "/?allowPublicKeyRetrieval=true&sslMode=DISABLED",
                 "quorate",
                 "quorate");
-        try (Statement sql = backup.createStatement()) {
+        try (Statement sql = connection.createStatement()) {
             sql.execute(statement);
         }
-        return backup;
+        return connection;
     }
 
     private static void awaitDiagnosisCleared(FailoverFixture fixture, DiagnosisCode code) {
@@ -101,8 +101,9 @@ class BlockedServersIT {
             isStopped.set(true);
             flood.join();
             assertThat(recovery.failure().analysis()).isEqualTo("RefusesClients");
-            fixture.assertThatRecovery(recovery).isFollowedByAll();
-            FailoverFixture.waiting("the node sees super_read_only on the former primary, which refuses ordinary connections")
+            fixture.assertThatRecovery(recovery).replicatesToAllReplicas();
+            FailoverFixture.waiting(
+                            "the node sees super_read_only on the former primary, which refuses ordinary connections")
                     .until(() -> fixture.member(primary)
                             .instance()
                             .filter(instance -> instance.isSuperReadOnly())

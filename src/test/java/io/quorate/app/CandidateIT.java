@@ -20,13 +20,13 @@ class CandidateIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @EachVersion
-    void aDelayedReplicaIsNotPromotedAndFollowsLater(ServerDistribution distribution) {
+    void aDelayedReplicaIsNotPromotedAndIsRepointedLater(ServerDistribution distribution) {
         try (FailoverFixture fixture = FailoverFixture.start(
                 distribution,
                 builder -> builder.replica(ReplicaSpec.named("delayed").delayedBy(Duration.ofHours(1)))
                         .replica(ReplicaSpec.named("prompt")))) {
             SandboxServer delayed = fixture.server("delayed");
-            SandboxServer prompt = fixture.server("prompt");
+            SandboxServer undelayed = fixture.server("prompt");
             fixture.awaitView(
                     "the node sees the configured delay",
                     cluster -> cluster.member(delayed.key())
@@ -35,21 +35,21 @@ class CandidateIT {
                             .isPresent());
             // If only the delayed replica had the last row, it would keep its old source so as not to lose that row.
             fixture.load().stop();
-            GtidSet all = ServerInspector.of(fixture.primary()).executed();
+            GtidSet primaryGtids = ServerInspector.of(fixture.primary()).executedGtids();
             FailoverFixture.waiting("both replicas have received every transaction")
-                    .until(() -> ServerInspector.of(delayed).received().contains(all)
-                            && ServerInspector.of(prompt).received().contains(all));
+                    .until(() -> ServerInspector.of(delayed).receivedGtids().contains(primaryGtids)
+                            && ServerInspector.of(undelayed).receivedGtids().contains(primaryGtids));
 
             fixture.primary().kill();
 
             RecoveryRecord recovery = fixture.awaitRecovery();
-            assertThat(recovery.successor()).contains(prompt.key());
-            fixture.assertThatRecovery(recovery).isFollowedBy(List.of());
+            assertThat(recovery.successor()).contains(undelayed.key());
+            fixture.assertThatRecovery(recovery).replicatesTo(List.of());
             FailoverFixture.waiting("the delayed replica replicates from the new primary")
                     .untilAsserted(() -> {
                         assertThat(delayed.replication().source())
                                 .as("%s", fixture.steps(recovery))
-                                .contains(prompt.key());
+                                .contains(undelayed.key());
                         assertThat(delayed.replication().isRunning())
                                 .as("%s", fixture.steps(recovery))
                                 .isTrue();
@@ -85,7 +85,7 @@ class CandidateIT {
             RecoveryRecord recovery = fixture.awaitRecovery();
             SandboxServer other = fixture.server("replica2");
             assertThat(recovery.successor()).contains(other.key());
-            fixture.assertThatRecovery(recovery).isFollowedBy(List.of(other));
+            fixture.assertThatRecovery(recovery).replicatesTo(List.of(other));
         }
     }
 
@@ -100,7 +100,7 @@ class CandidateIT {
 
             RecoveryRecord recovery = fixture.awaitRecovery();
             assertThat(recovery.successor()).contains(fixture.server("replica2").key());
-            fixture.assertThatRecovery(recovery).isFollowedByAll();
+            fixture.assertThatRecovery(recovery).replicatesToAllReplicas();
         }
     }
 
@@ -140,8 +140,8 @@ class CandidateIT {
             RecoveryRecord recovery = fixture.awaitRecovery();
             assertThat(recovery.successor()).contains(preferred.key());
             fixture.assertThatRecovery(recovery)
-                    .hasRowsUpTo(fixture.load().acknowledged())
-                    .isFollowedByAll();
+                    .hasRowsUpTo(fixture.load().lastAcknowledgedRow())
+                    .replicatesToAllReplicas();
         }
     }
 
@@ -151,23 +151,23 @@ class CandidateIT {
     void givesUpOnTheMostAdvancedReplicaWhenItsNetworkStalls(ServerDistribution distribution) {
         try (FailoverFixture fixture = FailoverFixture.start(
                 distribution, builder -> builder.behindLinks().replicas(3))) {
-            SandboxServer best = fixture.server("replica1");
+            SandboxServer mostAdvanced = fixture.server("replica1");
             List<SandboxServer> others = List.of(fixture.server("replica2"), fixture.server("replica3"));
             others.forEach(replica -> FailoverFixture.stopReceiving(replica));
             fixture.awaitRows(20);
             fixture.load().stop();
-            SandboxTopology.awaitCaughtUp(best, fixture.primary(), TIMEOUT);
+            SandboxTopology.awaitCaughtUp(mostAdvanced, fixture.primary(), TIMEOUT);
 
-            best.link().orElseThrow().stall();
+            mostAdvanced.link().orElseThrow().stall();
             fixture.primary().kill();
             others.forEach(replica -> replica.replication().start());
 
             RecoveryRecord recovery = fixture.awaitRecovery();
-            assertThat(recovery.result().orElseThrow().lostReplicas()).contains(best.key());
+            assertThat(recovery.result().orElseThrow().lostReplicas()).contains(mostAdvanced.key());
             fixture.assertThatRecovery(recovery)
                     .isRecordedAs(fixture.primary().key(), "DeadMaster", "DeadMasterAndSomeReplicas")
-                    .isFollowedBy(others)
-                    .hasDowntimed(fixture.primary(), best);
+                    .replicatesTo(others)
+                    .hasDowntimed(fixture.primary(), mostAdvanced);
         }
     }
 }

@@ -26,7 +26,7 @@ class ClientScriptIT {
 
     private static FailoverFixture fixture;
 
-    private record ProcessResult(int code, String out, String err) {}
+    private record ProcessResult(int exitCode, String out, String err) {}
 
     @BeforeAll
     static void start() {
@@ -60,7 +60,7 @@ class ClientScriptIT {
 
     private static String outputOf(String... arguments) throws IOException, InterruptedException {
         ProcessResult result = run(cache, arguments);
-        assertThat(result.code()).as(result.err()).isZero();
+        assertThat(result.exitCode()).as(result.err()).isZero();
         return result.out();
     }
 
@@ -103,7 +103,7 @@ class ClientScriptIT {
     void reportsARefusedCommandAndExitsWithOne() throws IOException, InterruptedException {
         SandboxServer primary = fixture.primary();
         ProcessResult refused = run(cache, "-c", "recover", "-i", primary.key().toString());
-        assertThat(refused.code()).isEqualTo(1);
+        assertThat(refused.exitCode()).isEqualTo(1);
         assertThat(refused.err()).isNotBlank();
         assertThat(refused.out())
                 .isEqualTo("{ \"Hostname\": \"" + primary.key().host() + "\", \"Port\": "
@@ -113,7 +113,7 @@ class ClientScriptIT {
     @Test
     void worksWithoutAWritableCacheDirectory() throws IOException, InterruptedException {
         ProcessResult result = run(Path.of("/proc/none"), "-c", "clusters");
-        assertThat(result.code()).as(result.err()).isZero();
+        assertThat(result.exitCode()).as(result.err()).isZero();
         assertThat(result.out().lines()).hasSize(1);
         assertThat(result.err()).isEmpty();
     }

@@ -27,23 +27,23 @@ class CloneEnginesIT {
                     "CREATE TABLE app.sheet (id INT NOT NULL) ENGINE = CSV");
             fixture.servers().awaitCaughtUp(Duration.ofSeconds(60));
             replica.replication().stop();
-            String clone = "rejoin/127.0.0.1/" + replica.port() + "/127.0.0.1/" + primary.port() + "?clone=true";
+            String clonePath = "rejoin/127.0.0.1/" + replica.port() + "/127.0.0.1/" + primary.port() + "?clone=true";
 
-            assertRefused(fixture, clone + "&dryRun=true", "GRANT REFERENCES");
+            assertRefused(fixture, clonePath + "&dryRun=true", "GRANT REFERENCES");
 
             primary.execute("GRANT REFERENCES ON *.* TO quorate@'%'");
-            assertRefused(fixture, clone + "&dryRun=true", "app.old (MyISAM), app.sheet (CSV)");
-            assertRefused(fixture, clone, "app.old (MyISAM), app.sheet (CSV)");
+            assertRefused(fixture, clonePath + "&dryRun=true", "app.old (MyISAM), app.sheet (CSV)");
+            assertRefused(fixture, clonePath, "app.old (MyISAM), app.sheet (CSV)");
 
             primary.execute("ALTER TABLE app.old ENGINE = InnoDB", "DROP TABLE app.sheet");
-            assertThat(fixture.operator().command(clone + "&dryRun=true").toString())
+            assertThat(fixture.operator().command(clonePath + "&dryRun=true").toString())
                     .contains("CLONE INSTANCE");
         }
     }
 
-    private static void assertRefused(FailoverFixture fixture, String call, String expectedText) {
-        JsonNode answer = fixture.operator().read(call);
-        assertThat(answer.path("Code").asText()).as("%s", answer).isEqualTo("ERROR");
-        assertThat(answer.path("Message").asText()).contains(expectedText);
+    private static void assertRefused(FailoverFixture fixture, String path, String expectedText) {
+        JsonNode response = fixture.operator().read(path);
+        assertThat(response.path("Code").asText()).as("%s", response).isEqualTo("ERROR");
+        assertThat(response.path("Message").asText()).contains(expectedText);
     }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** A cluster keeps its ID and alias when its primary changes, by failover or manually. */
 class ClusterIdentityIT {
 
-    private static final String KEY = "mysql/master/shop";
+    private static final String PRIMARY_KV_KEY = "mysql/master/shop";
 
     @Test
     void idAliasAndPublishedPrimaryFollowAFailoverAndAManualSwitchover() {
@@ -27,23 +27,24 @@ class ClusterIdentityIT {
 
             fixture.primary().kill();
             RecoveryRecord recovery = fixture.awaitRecovery();
-            SandboxServer second =
-                    fixture.assertThatRecovery(recovery).isFollowedByAll().promoted();
-            awaitPrimary(fixture, id, second);
+            SandboxServer secondPrimary = fixture.assertThatRecovery(recovery)
+                    .replicatesToAllReplicas()
+                    .promoted();
+            awaitPrimary(fixture, id, secondPrimary);
 
-            List<SandboxServer> rest = fixture.servers().replicas().stream()
-                    .filter(server -> server != second)
+            List<SandboxServer> otherReplicas = fixture.servers().replicas().stream()
+                    .filter(server -> server != secondPrimary)
                     .toList();
-            SandboxServer third = rest.get(0);
+            SandboxServer thirdPrimary = otherReplicas.get(0);
             // A switchover by another tool, without informing the node.
-            second.execute("SET GLOBAL super_read_only = 1");
-            third.replication().stop();
-            third.replication().reset();
-            third.execute("SET GLOBAL super_read_only = 0", "SET GLOBAL read_only = 0");
-            rest.get(1).replication().stop();
-            rest.get(1).replication().follow(third, ReplicationLink.standard());
-            second.replication().follow(third, ReplicationLink.standard());
-            awaitPrimary(fixture, id, third);
+            secondPrimary.execute("SET GLOBAL super_read_only = 1");
+            thirdPrimary.replication().stop();
+            thirdPrimary.replication().reset();
+            thirdPrimary.execute("SET GLOBAL super_read_only = 0", "SET GLOBAL read_only = 0");
+            otherReplicas.get(1).replication().stop();
+            otherReplicas.get(1).replication().follow(thirdPrimary, ReplicationLink.standard());
+            secondPrimary.replication().follow(thirdPrimary, ReplicationLink.standard());
+            awaitPrimary(fixture, id, thirdPrimary);
             assertThat(fixture.recoveries()).hasSize(1);
         }
     }
@@ -112,7 +113,8 @@ class ClusterIdentityIT {
             Optional<ClusterView> cluster = fixture.node().readModel().view().clusterById(id);
             assertThat(cluster).map(ClusterView::name).contains(name);
             assertThat(cluster).map(ClusterView::alias).contains("shop");
-            assertThat(fixture.node().readModel().state().keyValues().get(KEY)).contains(name);
+            assertThat(fixture.node().readModel().state().keyValues().get(PRIMARY_KV_KEY))
+                    .contains(name);
         });
     }
 }

@@ -46,8 +46,8 @@ class ClusterPolicyIT {
                     .anySatisfy(gate -> assertThat(gate.setBy()).contains("recoverPrimary"));
 
             await(client.policies().unset(id, "recoverPrimary"));
-            RecoveryRecord recovery = fixture.awaitSettled(fixture.awaitRecovery());
-            fixture.assertThatRecovery(recovery).isFollowedByAll();
+            RecoveryRecord recovery = fixture.awaitHooksFinished(fixture.awaitRecovery());
+            fixture.assertThatRecovery(recovery).replicatesToAllReplicas();
             assertThat(Files.readString(hookOutput)).isEqualTo("billing\n");
         }
     }

@@ -26,8 +26,8 @@ class CompleteDataIT {
     private static final Map<String, ?> SETTINGS = Map.of("InstancePollSeconds", 1, "VerifyReplicationFilters", true);
 
     @Test
-    void aFilteredReplicaIsPassedOverEvenAfterItsFilterIsRemoved() {
-        try (FailoverFixture fixture = twoReplicas(ServerDistribution.MYSQL_8_0)) {
+    void aFilteredReplicaIsNotPromotedEvenAfterItsFilterIsRemoved() {
+        try (FailoverFixture fixture = startWithTwoReplicas(ServerDistribution.MYSQL_8_0)) {
             SandboxServer filtered = fixture.server("replica1");
             SandboxServer complete = fixture.server("replica2");
             fixture.setPromotionRule("replica1", PromotionRule.PREFER);
@@ -49,7 +49,7 @@ class CompleteDataIT {
             }
             assertPredictedSuccessor(fixture, complete);
 
-            failOverTo(fixture, complete).isFollowedByAll();
+            failOverTo(fixture, complete).replicatesToAllReplicas();
 
             assertThat(complete.queryOne("SELECT COUNT(*) FROM app.ledger")).contains("50");
             assertThat(filtered.queryOne("SELECT COUNT(*) FROM app.ledger")).contains("0");
@@ -77,8 +77,8 @@ class CompleteDataIT {
 
             assertThat(fixture.awaitRecovery().successor()).contains(complete.key());
             GtidSet missing = ServerInspector.of(filtered)
-                    .executed()
-                    .subtract(ServerInspector.of(complete).executed());
+                    .executedGtids()
+                    .subtract(ServerInspector.of(complete).executedGtids());
             RecoveryRecord.Result result = fixture.awaitRecovery().result().orElseThrow();
             assertThat(missing.isEmpty()).isFalse();
             assertThat(result.isSuccessful()).isFalse();
@@ -91,9 +91,9 @@ class CompleteDataIT {
 
     @Test
     void errantGtidsOnEveryReplicaOnlyCauseAWarning() {
-        try (FailoverFixture fixture = twoReplicas(ServerDistribution.MYSQL_8_0)) {
+        try (FailoverFixture fixture = startWithTwoReplicas(ServerDistribution.MYSQL_8_0)) {
             fixture.servers().replicas().forEach(CompleteDataIT::flushPrivileges);
-            SandboxServer successor = firstByName(fixture);
+            SandboxServer successor = replicaWithLowestKey(fixture);
             assertPredictedSuccessor(fixture, successor);
             assertThat(readiness(fixture).findValuesAsText("kind")).contains("last_resort");
 
@@ -125,8 +125,8 @@ class CompleteDataIT {
             fixture.load().stop();
 
             failOverTo(fixture, clean)
-                    .hasRowsUpTo(fixture.load().acknowledged())
-                    .isFollowedByAll();
+                    .hasRowsUpTo(fixture.load().lastAcknowledgedRow())
+                    .replicatesToAllReplicas();
 
             assertThat(maxLoss).isEqualTo("none");
             assertThat(clean.queryColumn("SHOW STATUS LIKE 'Rpl_semi_sync_source_status'", "Value"))
@@ -178,7 +178,7 @@ class CompleteDataIT {
             fixture.setPromotionRule("mixed", PromotionRule.MUST_NOT);
             assertPredictedSuccessor(fixture, fixture.server("row"));
 
-            failOverTo(fixture, fixture.server("row")).isFollowedByAll();
+            failOverTo(fixture, fixture.server("row")).replicatesToAllReplicas();
 
             assertThat(fixture.server("row").queryOne("SELECT @@binlog_format")).contains("ROW");
             assertThat(fixture.server("mixed").queryOne("SELECT @@binlog_format"))
@@ -188,7 +188,7 @@ class CompleteDataIT {
 
     @Test
     void withoutReadOnlyAdminTheFailoverIsRefusedBeforeAnyChange() {
-        try (FailoverFixture fixture = twoReplicas(ServerDistribution.MARIADB_10_11)) {
+        try (FailoverFixture fixture = startWithTwoReplicas(ServerDistribution.MARIADB_10_11)) {
             List<SandboxServer> replicas = fixture.servers().replicas();
             replicas.forEach(replica -> exchangePrivilege(replica, "READ_ONLY ADMIN", "SUPER"));
             try {
@@ -208,11 +208,11 @@ class CompleteDataIT {
         }
     }
 
-    private static FailoverFixture twoReplicas(ServerDistribution distribution) {
+    private static FailoverFixture startWithTwoReplicas(ServerDistribution distribution) {
         return FailoverFixture.start(distribution, builder -> builder.replicas(2), SETTINGS);
     }
 
-    private static SandboxServer firstByName(FailoverFixture fixture) {
+    private static SandboxServer replicaWithLowestKey(FailoverFixture fixture) {
         SandboxTopology servers = fixture.servers();
         return fixture.server(servers.replicas().stream()
                 .map(SandboxServer::key)

@@ -45,15 +45,15 @@ class ConstraintIT {
         assertThat(recovery.successor())
                 .as("%s", fixture.steps(recovery))
                 .contains(fixture.server(name).key());
-        fixture.assertThatRecovery(recovery).isFollowedByAll();
+        fixture.assertThatRecovery(recovery).replicatesToAllReplicas();
     }
 
-    private static void assertFailoverRefusedBy(FailoverFixture fixture, String key) {
+    private static void assertFailoverRefusedBy(FailoverFixture fixture, String settingName) {
         fixture.primary().kill();
         RecoveryRecord recovery = fixture.awaitRecovery();
         assertThat(recovery.successor()).isEmpty();
         assertThat(recovery.result().orElseThrow().errors())
-                .anySatisfy(error -> assertThat(error).contains(key));
+                .anySatisfy(error -> assertThat(error).contains(settingName));
         fixture.assertReplicasUntouched();
     }
 
@@ -131,7 +131,7 @@ class ConstraintIT {
 
     /** An older replica may not understand the binary log of a newer source. */
     @Test
-    void aReplicaOfALaterVersionIsNotPromotedAboveAnOlderOne() {
+    void aNewerVersionReplicaIsNotPromotedOverAnOlderVersionReplica() {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_5_7,
                 builder -> builder.replica(ReplicaSpec.named("newer").of(ServerDistribution.MYSQL_8_0))
@@ -171,9 +171,9 @@ class ConstraintIT {
             throws SQLException {
         lock.execute("LOCK TABLES " + WriteLoad.TABLE + " READ");
         fixture.awaitRows(20);
-        ServerInspector state = ServerInspector.of(replica);
+        ServerInspector inspector = ServerInspector.of(replica);
         FailoverFixture.waiting("the replica has received rows that it has not applied")
-                .until(() -> !state.executed().contains(state.received()));
+                .until(() -> !inspector.executedGtids().contains(inspector.receivedGtids()));
         fixture.primary().kill();
     }
 
@@ -196,7 +196,7 @@ class ConstraintIT {
             }
             RecoveryRecord recovery = fixture.awaitRecovery();
             assertThat(recovery.successor()).as("%s", fixture.steps(recovery)).contains(replica.key());
-            fixture.assertThatRecovery(recovery).isFollowedByAll();
+            fixture.assertThatRecovery(recovery).replicatesToAllReplicas();
         }
     }
 
@@ -219,8 +219,8 @@ class ConstraintIT {
             withLogUpdates.replication().start();
             RecoveryRecord recovery = fixture.awaitRecovery();
             GtidSet missing = ServerInspector.of(withoutLogUpdates)
-                    .received()
-                    .subtract(ServerInspector.of(withLogUpdates).received());
+                    .receivedGtids()
+                    .subtract(ServerInspector.of(withLogUpdates).receivedGtids());
             assertRefusedForKnownLoss(
                     fixture, recovery, withoutLogUpdates.key() + " received cannot be copied from it", missing);
         }
@@ -234,7 +234,7 @@ class ConstraintIT {
             fixture.servers().replicas().forEach(FailoverFixture::stopReceiving);
             fixture.awaitRows(20);
             fixture.load().stop();
-            GtidSet written = ServerInspector.of(primary).executed();
+            GtidSet written = ServerInspector.of(primary).executedGtids();
             fixture.awaitView(
                     "the node has seen the primary's last GTIDs",
                     cluster -> cluster.member(primary.key())
@@ -248,11 +248,11 @@ class ConstraintIT {
                     .replicas()
                     .forEach(replica -> replica.replication().start());
             RecoveryRecord recovery = fixture.awaitRecovery();
-            GtidSet missing = fixture.received(fixture.servers().replicas()).values().stream()
+            GtidSet missing = fixture.receivedGtids(fixture.servers().replicas()).values().stream()
                     .reduce(written, GtidSet::subtract);
             assertRefusedForKnownLoss(fixture, recovery, "did not arrive at any reachable replica", missing);
 
-            fixture.node().edit(Map.of("FailMasterPromotionOnKnownLoss", false));
+            fixture.node().editConfiguration(Map.of("FailMasterPromotionOnKnownLoss", false));
             fixture.node().reload();
             // Without this request, the node would retry 30 seconds after the refusal.
             fixture.operator()
@@ -260,10 +260,10 @@ class ConstraintIT {
                             + primary.key().port());
             FailoverFixture.waiting("a replica is promoted")
                     .until(() -> last(fixture.recoveries()).successor().isPresent());
-            RecoveryRecord second = last(fixture.recoveries());
-            assertThat(second.result().orElseThrow().loss())
+            RecoveryRecord retry = last(fixture.recoveries());
+            assertThat(retry.result().orElseThrow().loss())
                     .hasValueSatisfying(loss -> assertThat(loss.transactions()).isEqualTo(missing.toLine()));
-            fixture.assertThatRecovery(second).isFollowedByAll();
+            fixture.assertThatRecovery(retry).replicatesToAllReplicas();
         }
     }
 
@@ -299,7 +299,7 @@ class ConstraintIT {
             fixture.primary().kill();
             RecoveryRecord recovery = fixture.awaitRecovery();
             SandboxServer promoted = fixture.assertThatRecovery(recovery).promoted();
-            assertThat(fixture.writable()).isEmpty();
+            assertThat(fixture.writableServers()).isEmpty();
             assertThat(promoted.replication().isRunning()).isFalse();
             fixture.servers().replicas().stream()
                     .filter(replica -> replica != promoted)

@@ -25,20 +25,20 @@ class DeadPrimaryIT {
 
     @EachVersion
     void replacesAPrimaryThatIsKilled(ServerDistribution distribution) {
-        try (FailoverFixture fixture = FailoverFixture.chain(distribution)) {
+        try (FailoverFixture fixture = FailoverFixture.startThreeLevels(distribution)) {
             fixture.awaitRows(20);
-            SandboxServer old = fixture.primary();
+            SandboxServer oldPrimary = fixture.primary();
 
-            old.kill();
+            oldPrimary.kill();
             Map<SandboxServer, GtidSet> received =
-                    fixture.received(fixture.servers().replicas());
+                    fixture.receivedGtids(fixture.servers().replicas());
 
             RecoveryRecord recovery = fixture.awaitRecovery();
             fixture.assertThatRecovery(recovery)
-                    .isRecordedAs(old.key(), "DeadMaster")
+                    .isRecordedAs(oldPrimary.key(), "DeadMaster")
                     .hasAllTransactions(received)
-                    .isFollowedByAll()
-                    .hasDowntimed(old);
+                    .replicatesToAllReplicas()
+                    .hasDowntimed(oldPrimary);
         }
     }
 
@@ -49,22 +49,22 @@ class DeadPrimaryIT {
                 builder -> builder.replicas(2).replica(ReplicaSpec.named("low").below("replica2")),
                 Map.of("PrimaryStallSeconds", 3))) {
             fixture.awaitRows(20);
-            SandboxServer old = fixture.primary();
+            SandboxServer oldPrimary = fixture.primary();
 
-            old.pause();
+            oldPrimary.pause();
             Map<SandboxServer, GtidSet> received =
-                    fixture.received(fixture.servers().replicas());
+                    fixture.receivedGtids(fixture.servers().replicas());
 
             RecoveryRecord recovery = fixture.awaitRecovery();
             fixture.assertThatRecovery(recovery)
-                    .isRecordedAs(old.key(), "DeadMaster")
+                    .isRecordedAs(oldPrimary.key(), "DeadMaster")
                     .hasAllTransactions(received)
-                    .isFollowedByAll()
-                    .hasDowntimed(old);
+                    .replicatesToAllReplicas()
+                    .hasDowntimed(oldPrimary);
 
-            old.resume();
+            oldPrimary.resume();
             fixture.awaitProbeRounds(1);
-            fixture.assertThatRecovery(recovery).remainsPrimaryAfterReturnOf(old);
+            fixture.assertThatRecovery(recovery).remainsPrimaryAfterReturnOf(oldPrimary);
         }
     }
 
@@ -87,7 +87,7 @@ class DeadPrimaryIT {
             assertThat(fixture.node().readModel().state().recoveries().servers().of(connecting.key()))
                     .as("the connecting replica is recorded for a background retry")
                     .isPresent();
-            fixture.assertThatRecovery(recovery).isFollowedByAll().hasDowntimed(fixture.primary());
+            fixture.assertThatRecovery(recovery).replicatesToAllReplicas().hasDowntimed(fixture.primary());
         }
     }
 
@@ -103,7 +103,7 @@ class DeadPrimaryIT {
             LargeTransaction.prepare(fixture, fixture.servers().replicas())
                     .killWhileSendingTo(fixture.server("replica1"));
             RecoveryRecord recovery = fixture.awaitRecovery();
-            fixture.assertThatRecovery(recovery).isFollowedByAll();
+            fixture.assertThatRecovery(recovery).replicatesToAllReplicas();
             assertThat(Duration.between(recovery.startedAt(), recovery.ended().orElseThrow()))
                     .as("%s", fixture.steps(recovery))
                     .isLessThan(Duration.ofSeconds(40));

@@ -26,7 +26,7 @@ class DiscoveryIT {
     @EnumSource(names = {"MYSQL_8_0", "MARIADB_11_4"})
     @Tag("smoke")
     void findsTheTopologyFromOneReplicaAndNoticesADeadPrimary(ServerDistribution distribution) {
-        try (FailoverFixture fixture = FailoverFixture.chain(distribution)) {
+        try (FailoverFixture fixture = FailoverFixture.startThreeLevels(distribution)) {
             SandboxServer primary = fixture.primary();
             assertThat(fixture.member(primary).depth()).isZero();
             assertThat(fixture.member(fixture.server("replica1")).depth()).isEqualTo(1);
@@ -45,7 +45,7 @@ class DiscoveryIT {
     /** First two servers replicate from each other, then three servers form a ring. */
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_0", "MARIADB_11_4"})
-    void findsCoPrimariesAndSurvivesARing(ServerDistribution distribution) {
+    void discoversCoPrimariesAndARingWithoutStartingARecovery(ServerDistribution distribution) {
         try (FailoverFixture fixture = FailoverFixture.start(
                 distribution,
                 builder -> builder.replicas(1).replica(ReplicaSpec.named("low").below("replica1")))) {
@@ -57,7 +57,7 @@ class DiscoveryIT {
             FailoverFixture.waiting("the node sees two co-primaries in one cluster")
                     .until(() -> fixture.member(first).isCoPrimary()
                             && fixture.member(second).isCoPrimary()
-                            && clusterOf(fixture, first).equals(clusterOf(fixture, third)));
+                            && clusterNameOf(fixture, first).equals(clusterNameOf(fixture, third)));
 
             first.replication().follow(third, ReplicationLink.standard());
             FailoverFixture.waiting("the node sees the ring as one cluster")
@@ -66,14 +66,14 @@ class DiscoveryIT {
                                     .upstream()
                                     .filter(third.key()::equals)
                                     .isPresent()
-                            && clusterOf(fixture, first).equals(clusterOf(fixture, second))
-                            && clusterOf(fixture, first).equals(clusterOf(fixture, third)));
+                            && clusterNameOf(fixture, first).equals(clusterNameOf(fixture, second))
+                            && clusterNameOf(fixture, first).equals(clusterNameOf(fixture, third)));
             fixture.awaitProbeRounds(2);
             assertThat(fixture.recoveries()).isEmpty();
         }
     }
 
-    private static String clusterOf(FailoverFixture fixture, SandboxServer server) {
+    private static String clusterNameOf(FailoverFixture fixture, SandboxServer server) {
         return fixture.node()
                 .readModel()
                 .view()
@@ -93,17 +93,17 @@ class DiscoveryIT {
                         Map.of(
                                 "DiscoveryIgnoreReplicaHostnameFilters",
                                 List.of(":" + servers.server("low").port() + "$")))) {
-            Set<InstanceKey> all =
+            Set<InstanceKey> expected =
                     servers.servers().stream().map(SandboxServer::key).collect(Collectors.toSet());
-            all.remove(servers.server("low").key());
+            expected.remove(servers.server("low").key());
             FailoverFixture.waiting("every server except the ignored replica is discovered")
-                    .until(() -> reachableServers(node).equals(all));
+                    .until(() -> reachableServers(node).equals(expected));
 
             InstanceKey ignored = servers.server("replica2").key();
             node.restart(Map.of("DiscoveryIgnoreHostnameFilters", List.of(":" + ignored.port() + "$")));
-            all.remove(ignored);
+            expected.remove(ignored);
             FailoverFixture.waiting("the newly ignored server is no longer probed")
-                    .until(() -> reachableServers(node).equals(all));
+                    .until(() -> reachableServers(node).equals(expected));
         }
     }
 

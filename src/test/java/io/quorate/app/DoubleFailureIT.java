@@ -20,15 +20,15 @@ class DoubleFailureIT {
     void failsOverWhenAReplicaDiesWithThePrimary() {
         try (FailoverFixture fixture = start()) {
             fixture.awaitRows(20);
-            SandboxServer other = fixture.server("replica1");
-            other.kill();
+            SandboxServer deadReplica = fixture.server("replica1");
+            deadReplica.kill();
             fixture.primary().kill();
 
             RecoveryRecord recovery = fixture.awaitRecovery();
             fixture.assertThatRecovery(recovery)
                     .isRecordedAs(fixture.primary().key(), "DeadMasterAndSomeReplicas")
-                    .isFollowedBy(List.of(fixture.server("replica2"), fixture.server("replica3")))
-                    .hasDowntimed(fixture.primary(), other);
+                    .replicatesTo(List.of(fixture.server("replica2"), fixture.server("replica3")))
+                    .hasDowntimed(fixture.primary(), deadReplica);
         }
     }
 
@@ -37,14 +37,14 @@ class DoubleFailureIT {
     void promotesTheOnlySurvivingReplica() {
         try (FailoverFixture fixture = start()) {
             fixture.awaitRows(20);
-            SandboxServer last = fixture.server("replica3");
+            SandboxServer survivor = fixture.server("replica3");
             fixture.server("replica1").kill();
             fixture.server("replica2").kill();
             fixture.primary().kill();
 
             RecoveryRecord recovery = fixture.awaitRecovery();
-            assertThat(recovery.successor()).contains(last.key());
-            fixture.assertThatRecovery(recovery).isFollowedBy(List.of());
+            assertThat(recovery.successor()).contains(survivor.key());
+            fixture.assertThatRecovery(recovery).replicatesTo(List.of());
         }
     }
 
@@ -63,7 +63,7 @@ class DoubleFailureIT {
 
             RecoveryRecord recovery = fixture.awaitRecovery();
             assertThat(recovery.successor()).contains(restarted.key());
-            fixture.assertThatRecovery(recovery).isFollowedBy(List.of());
+            fixture.assertThatRecovery(recovery).replicatesTo(List.of());
         }
     }
 }

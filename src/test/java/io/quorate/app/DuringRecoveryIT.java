@@ -44,11 +44,11 @@ class DuringRecoveryIT {
             fixture.awaitRows(20);
             fixture.load().stop();
             fixture.servers().awaitCaughtUp(TIMEOUT);
-            SandboxServer old = fixture.primary();
-            old.kill();
+            SandboxServer primary = fixture.primary();
+            primary.kill();
             gate.awaitStarted();
 
-            old.start();
+            primary.start();
             fixture.servers()
                     .replicas()
                     .forEach(replica -> replica.replication().reconnect());
@@ -75,15 +75,15 @@ class DuringRecoveryIT {
                         SplitBrainMonitor.start(fixture.servers().servers())) {
             SandboxServer ahead = fixture.server("replica2");
             FailoverFixture.stopReceiving(fixture.server("replica1"));
-            SandboxServer old = fixture.primary();
+            SandboxServer primary = fixture.primary();
             RecoveryRecord recovery;
             try (Connection lockHolder = ahead.connect();
                     Statement statement = lockHolder.createStatement()) {
                 receiveWithoutApplying(fixture, ahead, statement);
-                old.kill();
+                primary.kill();
                 fixture.server("replica1").replication().start();
                 awaitIoThreadStopped(ahead);
-                old.start();
+                primary.start();
 
                 recovery = fixture.awaitRecovery();
             }
@@ -104,7 +104,7 @@ class DuringRecoveryIT {
                 .replicas()
                 .forEach(replica -> FailoverFixture.waiting(replica + " replicates from the restarted primary")
                         .until(() -> replica.replication().isRunning()));
-        assertThat(fixture.writable()).containsExactly(fixture.primary());
+        assertThat(fixture.writableServers()).containsExactly(fixture.primary());
     }
 
     /** The replica's new rows stay unapplied in its relay log until the statement's connection is closed. */
@@ -115,15 +115,16 @@ class DuringRecoveryIT {
         fixture.load().stop();
         FailoverFixture.waiting("the rows are received")
                 .until(() -> ServerInspector.of(replica)
-                        .received()
-                        .contains(ServerInspector.of(fixture.primary()).executed()));
+                        .receivedGtids()
+                        .contains(ServerInspector.of(fixture.primary()).executedGtids()));
     }
 
     private static void awaitIoThreadStopped(SandboxServer replica) {
-        FailoverFixture.waiting("the recovery has stopped the replica's I/O thread").until(() -> {
-            String column = replica.distribution().isMariaDb() ? "Slave_IO_Running" : "Replica_IO_Running";
-            return replica.replication().status(column).equals(Optional.of("No"));
-        });
+        FailoverFixture.waiting("the recovery has stopped the replica's I/O thread")
+                .until(() -> {
+                    String column = replica.distribution().isMariaDb() ? "Slave_IO_Running" : "Replica_IO_Running";
+                    return replica.replication().status(column).equals(Optional.of("No"));
+                });
     }
 
     /** The stalled replica is recorded as lost. */
@@ -150,7 +151,7 @@ class DuringRecoveryIT {
 
             RecoveryRecord recovery = fixture.awaitRecovery();
             assertThat(recovery.result().orElseThrow().lostReplicas()).contains(best.key());
-            fixture.assertThatRecovery(recovery).isFollowedBy(others).hasDowntimed(fixture.primary(), best);
+            fixture.assertThatRecovery(recovery).replicatesTo(others).hasDowntimed(fixture.primary(), best);
         }
     }
 
@@ -174,13 +175,13 @@ class DuringRecoveryIT {
                 gate.awaitStarted();
                 gate.open();
                 awaitIoThreadStopped(ahead);
-                assertThat(fixture.writable()).isEmpty();
+                assertThat(fixture.writableServers()).isEmpty();
             }
 
             RecoveryRecord recovery = fixture.awaitRecovery();
             fixture.assertThatRecovery(recovery)
-                    .hasRowsUpTo(fixture.load().acknowledged())
-                    .isFollowedByAll();
+                    .hasRowsUpTo(fixture.load().lastAcknowledgedRow())
+                    .replicatesToAllReplicas();
         }
     }
 }

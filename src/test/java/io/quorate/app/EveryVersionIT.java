@@ -39,7 +39,7 @@ class EveryVersionIT {
 
             if (!distribution.isMariaDb()) {
                 // MariaDB has GTID positions instead of GTID sets, so these repairs do not apply.
-                repairErrant(fixture);
+                repairErrantTransactions(fixture);
             }
             detachAndReattach(fixture);
             makeCoPrimary(fixture);
@@ -58,7 +58,7 @@ class EveryVersionIT {
         return fixture.sourceOf("replica1").equals("primary") ? "replica2" : "replica1";
     }
 
-    private static void repairErrant(RelocationFixture fixture) {
+    private static void repairErrantTransactions(RelocationFixture fixture) {
         String leaf = leaf(fixture);
         ServerOperationsIT.writeErrantTransactions(fixture, leaf);
         fixture.command("gtid-errant-reset-master/%s", leaf);
@@ -85,9 +85,9 @@ class EveryVersionIT {
     }
 
     private static void makeCoPrimary(RelocationFixture fixture) {
-        String first = leaf(fixture).equals("replica2") ? "replica1" : fixture.sourceOf("replica1");
-        fixture.command("make-co-master/%s", first);
-        assertThat(fixture.sourceOf("primary")).isEqualTo(first);
+        String directReplica = leaf(fixture).equals("replica2") ? "replica1" : fixture.sourceOf("replica1");
+        fixture.command("make-co-master/%s", directReplica);
+        assertThat(fixture.sourceOf("primary")).isEqualTo(directReplica);
         assertThat(fixture.server("primary").replication().isRunning()).isTrue();
         fixture.assertConsistent();
     }

@@ -48,47 +48,51 @@ final class FailoverFixture implements AutoCloseable {
     private final SandboxTopology servers;
     private final LocalNode node;
     private final WriteLoad load;
-    private final InstanceKey firstPrimary;
+    private final InstanceKey originalPrimary;
 
     private FailoverFixture(ReusedTopologies.Lease lease, Function<SandboxTopology, Map<String, ?>> settings) {
         this.lease = lease;
         this.servers = lease.servers();
-        this.firstPrimary = servers.primary().key();
+        this.originalPrimary = servers.primary().key();
         this.load = WriteLoad.on(servers.primary());
         this.node = LocalNode.withSeeds(List.of(servers.replicas().get(0).key()), settings.apply(servers));
     }
 
     /** A primary and three replicas, one of them below another: {@code replica1}, {@code replica2}, {@code low}. */
-    static FailoverFixture chain(ServerDistribution distribution) {
+    static FailoverFixture startThreeLevels(ServerDistribution distribution) {
         return start(
                 distribution,
                 builder -> builder.replicas(2).replica(ReplicaSpec.named("low").below("replica2")));
     }
 
     /** Starts a primary with the described replicas. */
-    static FailoverFixture start(ServerDistribution distribution, UnaryOperator<TopologyBuilder> description) {
-        return start(distribution, description, Map.of());
+    static FailoverFixture start(ServerDistribution distribution, UnaryOperator<TopologyBuilder> configureTopology) {
+        return start(distribution, configureTopology, Map.of());
     }
 
     /** Starts the topology, and the node with these additional settings. */
     static FailoverFixture start(
-            ServerDistribution distribution, UnaryOperator<TopologyBuilder> description, Map<String, ?> settings) {
-        return startWithSettingsFor(distribution, description, servers -> settings);
+            ServerDistribution distribution,
+            UnaryOperator<TopologyBuilder> configureTopology,
+            Map<String, ?> settings) {
+        return startWithSettingsFor(distribution, configureTopology, servers -> settings);
     }
 
     /** Starts the topology, and the node with settings that depend on the started servers. */
     static FailoverFixture startWithSettingsFor(
             ServerDistribution distribution,
-            UnaryOperator<TopologyBuilder> description,
+            UnaryOperator<TopologyBuilder> configureTopology,
             Function<SandboxTopology, Map<String, ?>> settings) {
-        return startNode(TestServers.lease(description.apply(TestServers.topology(distribution))), settings);
+        return startNode(TestServers.lease(configureTopology.apply(TestServers.topology(distribution))), settings);
     }
 
     /** Starts a topology that replicates by file and position. */
     static FailoverFixture startWithoutGtid(
-            ServerDistribution distribution, UnaryOperator<TopologyBuilder> description, Map<String, ?> settings) {
-        ReusedTopologies.Lease lease = TestServers.lease(description.apply(TestServers.topology(distribution)));
-        WithoutGtid.convert(lease.servers());
+            ServerDistribution distribution,
+            UnaryOperator<TopologyBuilder> configureTopology,
+            Map<String, ?> settings) {
+        ReusedTopologies.Lease lease = TestServers.lease(configureTopology.apply(TestServers.topology(distribution)));
+        FilePositionReplication.convert(lease.servers());
         return startNode(lease, servers -> settings);
     }
 
@@ -140,7 +144,7 @@ final class FailoverFixture implements AutoCloseable {
         return node;
     }
 
-    Operator operator() {
+    OperatorClient operator() {
         return node.operator();
     }
 
@@ -149,7 +153,7 @@ final class FailoverFixture implements AutoCloseable {
     }
 
     /** All running servers that are not read-only. */
-    List<SandboxServer> writable() {
+    List<SandboxServer> writableServers() {
         return servers.servers().stream()
                 .filter(SandboxServer::isRunning)
                 .filter(server -> !ServerInspector.of(server).isReadOnly())
@@ -182,23 +186,25 @@ final class FailoverFixture implements AutoCloseable {
         awaitView(
                 "the node sees both co-primaries",
                 view -> view.member(other.key()).filter(Member::isCoPrimary).isPresent()
-                        && view.member(firstPrimary).filter(Member::isCoPrimary).isPresent());
+                        && view.member(originalPrimary)
+                                .filter(Member::isCoPrimary)
+                                .isPresent());
         return other;
     }
 
     // ---- replica contents
 
     /** The GTIDs that each replica has received. Call this after their source has died. */
-    Map<SandboxServer, GtidSet> received(List<SandboxServer> replicas) {
+    Map<SandboxServer, GtidSet> receivedGtids(List<SandboxServer> replicas) {
         Map<SandboxServer, GtidSet> all = new HashMap<>();
-        replicas.forEach(replica -> all.put(replica, ServerInspector.of(replica).received()));
+        replicas.forEach(replica -> all.put(replica, ServerInspector.of(replica).receivedGtids()));
         return all;
     }
 
     /** Waits until the load has written this many more rows. */
     void awaitRows(int count) {
-        long target = load.acknowledged() + count;
-        waiting("the load writes " + count + " rows").until(() -> load.acknowledged() >= target);
+        long target = load.lastAcknowledgedRow() + count;
+        waiting("the load writes " + count + " rows").until(() -> load.lastAcknowledgedRow() >= target);
     }
 
     // ---- the node's view and recoveries
@@ -209,7 +215,7 @@ final class FailoverFixture implements AutoCloseable {
 
     /** The node's view of the first primary's cluster; empty until it is discovered. */
     Optional<ClusterView> view() {
-        return node.readModel().view().clusterOf(firstPrimary);
+        return node.readModel().view().clusterOf(originalPrimary);
     }
 
     void awaitView(String description, Predicate<ClusterView> condition) {
@@ -251,14 +257,14 @@ final class FailoverFixture implements AutoCloseable {
     }
 
     /** Waits until the recovery's hooks have run and its last step is recorded, and returns the final record. */
-    RecoveryRecord awaitSettled(RecoveryRecord recovery) {
+    RecoveryRecord awaitHooksFinished(RecoveryRecord recovery) {
         waiting("the hooks of recovery " + recovery.id() + " have finished")
-                .until(() -> !recorded(recovery).owesHooks()
+                .until(() -> !currentRecord(recovery).owesHooks()
                         && steps(recovery).stream().anyMatch(step -> step.startsWith("recovery finished")));
-        return recorded(recovery);
+        return currentRecord(recovery);
     }
 
-    private RecoveryRecord recorded(RecoveryRecord recovery) {
+    private RecoveryRecord currentRecord(RecoveryRecord recovery) {
         return node.readModel().state().recoveries().recovery(recovery.uid()).orElseThrow();
     }
 
@@ -360,7 +366,7 @@ final class FailoverFixture implements AutoCloseable {
                     .isTrue();
             assertThat(replica.replication().source())
                     .as("source of " + replica)
-                    .contains(firstPrimary);
+                    .contains(originalPrimary);
         }
     }
 

@@ -36,7 +36,7 @@ class FailureConfirmationIT {
                     .replicas()
                     .forEach(replica -> replica.replication().start());
             RecoveryRecord recovery = fixture.awaitRecovery();
-            fixture.assertThatRecovery(recovery).isFollowedByAll();
+            fixture.assertThatRecovery(recovery).replicatesToAllReplicas();
         }
     }
 
@@ -71,11 +71,11 @@ class FailureConfirmationIT {
             fixture.awaitFailingFor(fixture.primary(), OBSERVATION_PERIOD);
             fixture.assertNothingWasDone();
 
-            long before = fixture.load().acknowledged();
+            long lastRowBefore = fixture.load().lastAcknowledgedRow();
             fixture.awaitRows(10);
             SandboxServer replica = fixture.server("replica1");
             FailoverFixture.waiting("the replica still replicates")
-                    .until(() -> ServerInspector.of(replica).hasRow(before + 1));
+                    .until(() -> ServerInspector.of(replica).hasRow(lastRowBefore + 1));
         }
     }
 
@@ -94,13 +94,13 @@ class FailureConfirmationIT {
                     .toList();
             RecoveryAssertions assertions = fixture.assertThatRecovery(recovery)
                     .isRecordedAs(fixture.primary().key(), "DeadMaster")
-                    .isFollowedBy(others);
+                    .replicatesTo(others);
             SandboxServer promoted = assertions.promoted();
             assertThat(promoted).isNotEqualTo(stopped);
             FailoverFixture.waiting("the stopped replica is pointed to the new primary")
                     .until(() -> stopped.replication().source().equals(Optional.of(promoted.key())));
             stopped.replication().start();
-            assertions.isFollowedByAll();
+            assertions.replicatesToAllReplicas();
         }
     }
 }

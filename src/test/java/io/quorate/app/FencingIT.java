@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 /** Tests fencing and the cluster alias on servers that return after a failover or are rearranged by SQL. */
 class FencingIT {
 
-    private static FailoverFixture start(Map<String, ?> extra) {
-        Map<String, Object> settings = new HashMap<>(extra);
+    private static FailoverFixture start(Map<String, ?> extraSettings) {
+        Map<String, Object> settings = new HashMap<>(extraSettings);
         settings.put("DetectClusterAliasQuery", "SELECT 'shop'");
         settings.put("MasterFailoverLostInstancesDowntimeMinutes", 0);
         FailoverFixture fixture =
@@ -41,8 +41,8 @@ class FencingIT {
             c.kill();
             waiting("C is unreachable").until(() -> !fixture.member(c).isLastCheckValid());
             a.kill();
-            fixture.awaitSettled(fixture.awaitRecovery());
-            fixture.operator().acknowledgeAll();
+            fixture.awaitHooksFinished(fixture.awaitRecovery());
+            fixture.operator().acknowledgeAllRecoveries();
             fixture.operator().command("end-downtime/" + path(a));
             fixture.operator().command("end-downtime/" + path(c));
 
@@ -92,17 +92,17 @@ class FencingIT {
             awaitPrimary(fixture, a);
             fixture.setPromotionRule("replica1", PromotionRule.PREFER);
             a.kill();
-            fixture.awaitSettled(fixture.awaitRecovery());
+            fixture.awaitHooksFinished(fixture.awaitRecovery());
             fixture.setPromotionRule("replica1", PromotionRule.NEUTRAL);
             fixture.setPromotionRule("replica2", PromotionRule.PREFER);
 
             int round = 0;
             for (ObservedChanges observed : ObservedChanges.values()) {
                 round++;
-                RecoveryRecord last = fixture.awaitRecovery(round);
+                RecoveryRecord previousRecovery = fixture.awaitRecovery(round);
                 a.start();
                 waiting("the recovery has fenced A")
-                        .until(() -> fixture.steps(last).stream()
+                        .until(() -> fixture.steps(previousRecovery).stream()
                                 .anyMatch(step -> step.startsWith(a.key() + ": disconnect")));
                 fixture.operator().command("refresh/" + path(a));
                 if (observed == ObservedChanges.ONLY_A_AS_REPLICA) {
@@ -112,17 +112,17 @@ class FencingIT {
                     a.replication().stop();
                     a.replication().reset();
                 }
-                restore(a, List.of(b, c));
-                fixture.operator().acknowledgeAll();
+                restoreTopology(a, List.of(b, c));
+                fixture.operator().acknowledgeAllRecoveries();
                 if (observed == ObservedChanges.ONLY_B) {
                     fixture.operator().command("refresh/" + path(b));
                 } else if (observed == ObservedChanges.EVERYTHING) {
                     awaitPrimary(fixture, a);
-                    assertThat(fixture.writable()).containsExactly(a);
+                    assertThat(fixture.writableServers()).containsExactly(a);
                 }
                 a.kill();
 
-                RecoveryRecord recovery = fixture.awaitSettled(fixture.awaitRecovery(round + 1));
+                RecoveryRecord recovery = fixture.awaitHooksFinished(fixture.awaitRecovery(round + 1));
                 assertThat(recovery.successor())
                         .as("%s: %s", observed, fixture.steps(recovery))
                         .contains(c.key());
@@ -142,8 +142,8 @@ class FencingIT {
             b.execute("SET GLOBAL read_only = 0");
             fixture.awaitProbeRounds(4);
             assertThat(fixture.operator().diagnoses())
-                    .filteredOn(found -> found.key().equals(b.key()))
-                    .extracting(Operator.Diagnosis::code)
+                    .filteredOn(diagnosis -> diagnosis.key().equals(b.key()))
+                    .extracting(OperatorClient.Diagnosis::code)
                     .contains("WriteableReplica");
             assertThat(fixture.operator()
                             .read("v2/clusters/shop/readiness")
@@ -152,15 +152,15 @@ class FencingIT {
                     .containsPattern("writable[-_]replica");
             assertThat(b.isSeenReadOnly()).isFalse();
 
-            fixture.node().edit(Map.of("RecoverWritableReplicas", true));
+            fixture.node().editConfiguration(Map.of("RecoverWritableReplicas", true));
             fixture.node().reload();
 
             waiting("B is read-only").until(b::isSeenReadOnly);
-            assertThat(fixture.writable()).containsExactly(fixture.primary());
+            assertThat(fixture.writableServers()).containsExactly(fixture.primary());
         }
     }
 
-    private static void restore(SandboxServer primary, List<SandboxServer> replicas) {
+    private static void restoreTopology(SandboxServer primary, List<SandboxServer> replicas) {
         for (SandboxServer replica : replicas) {
             replica.execute("SET GLOBAL read_only = 1");
             replica.replication().stop();

@@ -35,8 +35,8 @@ class GroupMemberIT {
                 SandboxServer replica = start(sandbox)) {
             int firstPort = FreePort.take();
             String seeds = "127.0.0.1:" + firstPort;
-            join(first, firstPort, seeds, true);
-            join(second, FreePort.take(), seeds, false);
+            joinGroup(first, firstPort, seeds, true);
+            joinGroup(second, FreePort.take(), seeds, false);
             await("the second member is online")
                     .atMost(TIMEOUT)
                     .until(() -> second.queryOne("SELECT MEMBER_STATE FROM performance_schema.replication_group_members"
@@ -55,21 +55,23 @@ class GroupMemberIT {
                                         && cluster.topology().members().stream()
                                                 .allMatch(member -> member.isLastCheckValid()))
                                 .isPresent());
-                JsonNode ready = node.operator().forecast("readiness", second.key());
-                assertThat(ready.path("isRepaired").asBoolean()).as("%s", ready).isTrue();
-                assertThat(ready.path("successor").asText())
+                JsonNode readiness = node.operator().forecast("readiness", second.key());
+                assertThat(readiness.path("isRepaired").asBoolean())
+                        .as("%s", readiness)
+                        .isTrue();
+                assertThat(readiness.path("successor").asText())
                         .isEqualTo(first.key().toString());
                 node.operator().disableRecoveries();
                 second.kill();
                 await("the why report names the global recovery switch as the obstacle")
                         .atMost(TIMEOUT)
                         .untilAsserted(() -> {
-                            JsonNode why = node.operator().forecast("why", second.key());
-                            assertThat(why.path("obstacle").asText())
-                                    .as("%s", why)
+                            JsonNode explanation = node.operator().forecast("why", second.key());
+                            assertThat(explanation.path("obstacle").asText())
+                                    .as("%s", explanation)
                                     .isEqualTo("global_switch");
-                            assertThat(why.path("successor").asText())
-                                    .as("%s", why)
+                            assertThat(explanation.path("successor").asText())
+                                    .as("%s", explanation)
                                     .isEqualTo(first.key().toString());
                         });
                 node.operator().enableRecoveries();
@@ -111,14 +113,14 @@ class GroupMemberIT {
         }
     }
 
-    private static void join(SandboxServer server, int port, String seeds, boolean isFirst) {
+    private static void joinGroup(SandboxServer server, int port, String seeds, boolean shouldBootstrap) {
         server.execute(
                 "SET GLOBAL group_replication_group_name = '" + GROUP + "'",
                 "SET GLOBAL group_replication_local_address = '127.0.0.1:" + port + "'",
                 "SET GLOBAL group_replication_group_seeds = '" + seeds + "'",
                 "SET GLOBAL group_replication_ip_allowlist = '127.0.0.1'",
                 "SET GLOBAL group_replication_recovery_get_public_key = ON",
-                "SET GLOBAL group_replication_bootstrap_group = " + (isFirst ? "ON" : "OFF"),
+                "SET GLOBAL group_replication_bootstrap_group = " + (shouldBootstrap ? "ON" : "OFF"),
                 "CHANGE REPLICATION SOURCE TO SOURCE_USER = 'repl', SOURCE_PASSWORD = 'repl'"
                         + " FOR CHANNEL 'group_replication_recovery'",
                 "START GROUP_REPLICATION",

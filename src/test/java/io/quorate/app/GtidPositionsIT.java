@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Test;
 class GtidPositionsIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final String ROWS = "SELECT GROUP_CONCAT(id, '=', v ORDER BY id) FROM app.t";
+    private static final String ROWS_QUERY = "SELECT GROUP_CONCAT(id, '=', v ORDER BY id) FROM app.t";
 
     @Test
     void aDemotedPrimaryKeepsTheDomainsThatItsBinaryLogLacks() {
-        try (FailoverFixture fixture = withTwoDomains(1)) {
+        try (FailoverFixture fixture = startWithTwoDomains(1)) {
             SandboxServer a = fixture.primary();
             SandboxServer b = fixture.server("replica1");
             b.execute("RESET MASTER");
@@ -27,13 +27,13 @@ class GtidPositionsIT {
             takeOver(fixture, a, b, 1);
             takeOver(fixture, b, a, 1);
 
-            assertFollows(b, a, "1=2,2=0,3=0");
+            assertReplicatesRows(b, a, "1=2,2=0,3=0");
         }
     }
 
     @Test
-    void theWritesOfAPrimaryWhoseBinaryLogWasResetReachEveryReplica() {
-        try (FailoverFixture fixture = withTwoDomains(1)) {
+    void writesReplicateAfterATakeoverByAServerWithAResetBinaryLog() {
+        try (FailoverFixture fixture = startWithTwoDomains(1)) {
             SandboxServer a = fixture.primary();
             SandboxServer b = fixture.server("replica1");
             b.execute("RESET MASTER");
@@ -43,13 +43,13 @@ class GtidPositionsIT {
             b.execute("INSERT INTO app.t VALUES (4, 0)");
             a.replication().start();
 
-            assertFollows(a, b, "1=2,2=0,3=0,4=0");
+            assertReplicatesRows(a, b, "1=2,2=0,3=0,4=0");
         }
     }
 
     @Test
-    void theWritesAfterAFailoverToAServerWhoseBinaryLogWasResetReachEveryReplica() {
-        try (FailoverFixture fixture = withTwoDomains(2)) {
+    void writesReplicateAfterAFailoverToAServerWithAResetBinaryLog() {
+        try (FailoverFixture fixture = startWithTwoDomains(2)) {
             SandboxServer b = fixture.server("replica1");
             SandboxServer c = fixture.server("replica2");
             b.execute("RESET MASTER");
@@ -62,13 +62,13 @@ class GtidPositionsIT {
             b.execute("INSERT INTO app.t VALUES (3, 0)");
             c.replication().start();
 
-            assertFollows(c, b, "1=2,2=0,3=0");
+            assertReplicatesRows(c, b, "1=2,2=0,3=0");
         }
     }
 
     @Test
     void aReplicaThatUsesCurrentPosIsMovedWithoutReplaying() {
-        try (FailoverFixture fixture = withTwoDomains(2)) {
+        try (FailoverFixture fixture = startWithTwoDomains(2)) {
             SandboxServer a = fixture.primary();
             SandboxServer b = fixture.server("replica1");
             SandboxServer c = fixture.server("replica2");
@@ -93,7 +93,7 @@ class GtidPositionsIT {
             JsonNode preview = fixture.operator().command(relocate + "?dryRun=true");
             fixture.operator().command(relocate);
 
-            assertFollows(a, b, "1=2,2=0");
+            assertReplicatesRows(a, b, "1=2,2=0");
             assertThat(a.replication().source()).contains(c.key());
             assertThat(a.replication().status("Using_Gtid")).contains("Current_Pos");
             assertThat(preview.toString()).contains("MASTER_PORT = " + c.port()).doesNotContain("MASTER_USE_GTID");
@@ -102,7 +102,7 @@ class GtidPositionsIT {
 
     @Test
     void enablingGtidContinuesAtTheAppliedCoordinates() {
-        try (FailoverFixture fixture = withTwoDomains(1)) {
+        try (FailoverFixture fixture = startWithTwoDomains(1)) {
             SandboxServer a = fixture.primary();
             SandboxServer b = fixture.server("replica1");
             fixture.operator().command("disable-gtid/" + path(b));
@@ -113,12 +113,12 @@ class GtidPositionsIT {
             fixture.operator().command("enable-gtid/" + path(b));
             b.replication().start();
 
-            assertFollows(b, a, "1=2,2=0");
+            assertReplicatesRows(b, a, "1=2,2=0");
         }
     }
 
     /** Row 1 is updated in domain 1 and then in domain 0, so replaying domain 1 reverts it. */
-    private static FailoverFixture withTwoDomains(int replicas) {
+    private static FailoverFixture startWithTwoDomains(int replicas) {
         FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MARIADB_11_4,
                 builder -> builder.replicas(replicas),
@@ -143,15 +143,15 @@ class GtidPositionsIT {
     }
 
     /** Inserts row 2, and compares the table once the replica has that row or has stopped. */
-    private static void assertFollows(SandboxServer replica, SandboxServer primary, String rows) {
+    private static void assertReplicatesRows(SandboxServer replica, SandboxServer primary, String expectedRows) {
         SandboxTopology.awaitReplicating(replica, TIMEOUT);
         primary.execute("INSERT INTO app.t VALUES (2, 0)");
         FailoverFixture.waiting("the replica has row 2 or has stopped")
                 .until(() ->
                         replica.queryOne("SELECT 1 FROM app.t WHERE id = 2").isPresent()
                                 || !replica.replication().isRunning());
-        assertThat(primary.queryOne(ROWS)).contains(rows);
-        assertThat(replica.queryOne(ROWS)).as(replica.logTail()).contains(rows);
+        assertThat(primary.queryOne(ROWS_QUERY)).contains(expectedRows);
+        assertThat(replica.queryOne(ROWS_QUERY)).as(replica.logTail()).contains(expectedRows);
     }
 
     private static String path(SandboxServer server) {

@@ -20,11 +20,11 @@ class IntermediateIT {
     private static final Map<String, ?> SETTINGS = Map.of("RecoverIntermediateMasterClusterFilters", List.of("*"));
     private static final List<String> LEAF_REPLICAS = List.of("low1", "low2", "low3");
 
-    private static TopologyBuilder tree(TopologyBuilder builder) {
-        return tree(builder, ReplicaSpec.named("middle"));
+    private static TopologyBuilder addIntermediateSource(TopologyBuilder builder) {
+        return addIntermediateSource(builder, ReplicaSpec.named("middle"));
     }
 
-    private static TopologyBuilder tree(TopologyBuilder builder, ReplicaSpec middle) {
+    private static TopologyBuilder addIntermediateSource(TopologyBuilder builder, ReplicaSpec middle) {
         builder.replica(middle);
         LEAF_REPLICAS.forEach(name -> builder.replica(ReplicaSpec.named(name).below("middle")));
         return builder;
@@ -33,18 +33,18 @@ class IntermediateIT {
     private static FailoverFixture start(ServerDistribution distribution, boolean withSibling) {
         return FailoverFixture.start(
                 distribution,
-                builder -> tree(withSibling ? builder.replica(ReplicaSpec.named("sibling")) : builder),
+                builder -> addIntermediateSource(withSibling ? builder.replica(ReplicaSpec.named("sibling")) : builder),
                 SETTINGS);
     }
 
     private static void assertReplicateFrom(FailoverFixture fixture, List<String> names, SandboxServer source) {
         fixture.awaitRows(20);
-        long written = fixture.load().acknowledged();
+        long lastRow = fixture.load().lastAcknowledgedRow();
         for (String name : names) {
             SandboxServer server = fixture.server(name);
             assertThat(server.replication().source()).as("source of " + name).contains(source.key());
-            FailoverFixture.waiting(name + " has all rows up to " + written)
-                    .until(() -> ServerInspector.of(server).rowsUpTo(written) == written);
+            FailoverFixture.waiting(name + " has all rows up to " + lastRow)
+                    .until(() -> ServerInspector.of(server).countRowsUpTo(lastRow) == lastRow);
             assertThat(server.replication().isRunning()).as(name).isTrue();
             assertThat(ServerInspector.of(server).isReadOnly()).as(name).isTrue();
         }
@@ -77,7 +77,7 @@ class IntermediateIT {
             assertThat(result.lostReplicas()).isEmpty();
             assertThat(result.errors()).isEmpty();
             assertReplicateFrom(fixture, LEAF_REPLICAS, fixture.server("sibling"));
-            assertThat(fixture.writable()).containsExactly(fixture.primary());
+            assertThat(fixture.writableServers()).containsExactly(fixture.primary());
         }
     }
 
@@ -100,7 +100,7 @@ class IntermediateIT {
     void aReplicaThatIsFarBehindMovesLast() {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_8_0,
-                builder -> tree(builder.replica(ReplicaSpec.named("sibling")))
+                builder -> addIntermediateSource(builder.replica(ReplicaSpec.named("sibling")))
                         .replica(ReplicaSpec.named("late").below("middle").delayedBy(Duration.ofHours(1))),
                 Map.of(
                         "RecoverIntermediateMasterClusterFilters",
@@ -128,7 +128,7 @@ class IntermediateIT {
     void movesReplicasAwayFromASourceThatOnlyQuorateCanReach() {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_8_0,
-                builder -> tree(
+                builder -> addIntermediateSource(
                         builder.replica(ReplicaSpec.named("sibling")),
                         ReplicaSpec.named("middle").behindLink()),
                 Map.of("RecoverIntermediateMasterClusterFilters", List.of("*"), "InstancePollSeconds", 1))) {
@@ -140,7 +140,7 @@ class IntermediateIT {
             assertReplicateFrom(fixture, LEAF_REPLICAS, fixture.server("sibling"));
             assertThat(middle.replication().isRunning()).isTrue();
             assertThat(fixture.member(middle).isLastCheckValid()).isTrue();
-            assertThat(fixture.writable()).containsExactly(fixture.primary());
+            assertThat(fixture.writableServers()).containsExactly(fixture.primary());
         }
     }
 
@@ -163,14 +163,14 @@ class IntermediateIT {
             assertThat(stopped.replication().source()).contains(successor.key());
             assertThat(stopped.replication().isRunning()).isFalse();
             fixture.awaitRows(20);
-            long written = fixture.load().acknowledged();
+            long lastRow = fixture.load().lastAcknowledgedRow();
             for (SandboxServer server : List.of(successor, other)) {
                 FailoverFixture.waiting(server + " has all rows")
-                        .until(() -> ServerInspector.of(server).rowsUpTo(written) == written);
+                        .until(() -> ServerInspector.of(server).countRowsUpTo(lastRow) == lastRow);
             }
             stopped.replication().start();
             FailoverFixture.waiting("the restarted replica has all rows")
-                    .until(() -> ServerInspector.of(stopped).rowsUpTo(written) == written);
+                    .until(() -> ServerInspector.of(stopped).countRowsUpTo(lastRow) == lastRow);
         }
     }
 
@@ -185,7 +185,7 @@ class IntermediateIT {
             RecoveryRecord second = fixture.awaitRecovery(2);
             assertThat(second.failure().analysis()).isEqualTo("DeadMasterAndSomeReplicas");
             fixture.assertThatRecovery(second)
-                    .isFollowedBy(allButMiddle(fixture))
+                    .replicatesTo(allButMiddle(fixture))
                     .hasDowntimed(fixture.primary());
         }
     }
@@ -195,7 +195,7 @@ class IntermediateIT {
     void aPrimaryFailureCancelsARunningIntermediateRecovery() {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_8_0,
-                builder -> tree(builder.replica(ReplicaSpec.named("sibling"))),
+                builder -> addIntermediateSource(builder.replica(ReplicaSpec.named("sibling"))),
                 Map.of(
                         "RecoverIntermediateMasterClusterFilters",
                         List.of("*"),
@@ -215,7 +215,7 @@ class IntermediateIT {
             assertThat(second.kind()).isEqualTo(RecoveryKind.PRIMARY);
             assertThat(Duration.between(second.startedAt(), second.ended().orElseThrow()))
                     .isLessThan(Duration.ofSeconds(40));
-            fixture.assertThatRecovery(second).isFollowedBy(allButMiddle(fixture));
+            fixture.assertThatRecovery(second).replicatesTo(allButMiddle(fixture));
         }
     }
 

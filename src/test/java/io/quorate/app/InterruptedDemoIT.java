@@ -37,10 +37,10 @@ class InterruptedDemoIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
     /** Has a short name because the length of a socket path is limited. */
-    private Path work;
+    private Path workFolder;
 
     private Path output;
-    private Optional<Process> started = Optional.empty();
+    private Optional<Process> demoProcess = Optional.empty();
 
     @BeforeEach
     void prepare() throws IOException, InterruptedException {
@@ -48,19 +48,19 @@ class InterruptedDemoIT {
                 canStartProcessGroup(),
                 "env --default-signal (coreutils) or setsid (util-linux) is not on this machine");
         ServerDistribution.preferred().stream().limit(1).forEach(TestServers::sandbox);
-        work = Files.createTempDirectory("qd");
-        output = work.resolve("output");
-        Files.createDirectories(work.resolve("tmp"));
+        workFolder = Files.createTempDirectory("qd");
+        output = workFolder.resolve("output");
+        Files.createDirectories(workFolder.resolve("tmp"));
     }
 
     @AfterEach
     void cleanUp() throws IOException, InterruptedException {
-        if (started.isPresent()) {
+        if (demoProcess.isPresent()) {
             // A killed demo cannot stop its nodes.
-            started.get().descendants().forEach(ProcessHandle::destroyForcibly);
-            started.get().destroyForcibly().waitFor();
+            demoProcess.get().descendants().forEach(ProcessHandle::destroyForcibly);
+            demoProcess.get().destroyForcibly().waitFor();
         }
-        Folders.delete(work);
+        Folders.delete(workFolder);
     }
 
     @Test
@@ -71,7 +71,7 @@ class InterruptedDemoIT {
         interruptWhen(() -> isRunning("tar "));
 
         assertNothingIsLeft();
-        assertThat(scratchFiles(work.resolve("cache"))).isEmpty();
+        assertThat(incompleteCacheEntries(workFolder.resolve("cache"))).isEmpty();
     }
 
     @Test
@@ -81,7 +81,7 @@ class InterruptedDemoIT {
         interruptWhen(() -> isRunning("--initialize"));
 
         assertNothingIsLeft();
-        assertThat(scratchFiles(work.resolve("cache"))).isEmpty();
+        assertThat(incompleteCacheEntries(workFolder.resolve("cache"))).isEmpty();
     }
 
     @Test
@@ -127,7 +127,7 @@ class InterruptedDemoIT {
     /** Creates a cache that holds only the shared libraries, which might otherwise have to be downloaded. */
     private Path emptyCache() throws IOException {
         Path libraries = sharedCache().resolve("servers/lib");
-        Path copies = Files.createDirectories(work.resolve("cache/servers/lib"));
+        Path copies = Files.createDirectories(workFolder.resolve("cache/servers/lib"));
         if (Files.isDirectory(libraries)) {
             try (Stream<Path> files = Files.list(libraries)) {
                 for (Path file : files.toList()) {
@@ -135,7 +135,7 @@ class InterruptedDemoIT {
                 }
             }
         }
-        return work.resolve("cache");
+        return workFolder.resolve("cache");
     }
 
     /** The cache of this test run, which {@link #prepare} has filled. */
@@ -149,7 +149,7 @@ class InterruptedDemoIT {
 
         assertThat(demo().waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         assertThat(demo().exitValue()).isZero();
-        assertThat(work.resolve("tmp")).isEmptyDirectory();
+        assertThat(workFolder.resolve("tmp")).isEmptyDirectory();
         assertThat(output)
                 .content()
                 .contains("Killing the Raft leader", "has both rows", "One recovery, on ")
@@ -165,7 +165,7 @@ class InterruptedDemoIT {
                                         .toString(),
                                 "-XX:+UseSerialGC",
                                 "-XX:TieredStopAtLevel=1",
-                                "-Djava.io.tmpdir=" + work.resolve("tmp"),
+                                "-Djava.io.tmpdir=" + workFolder.resolve("tmp"),
                                 "-Dlogback.configurationFile=" + Path.of("src/main/resources/logback.xml"),
                                 option),
                         NodeClassPath.options(),
@@ -173,14 +173,14 @@ class InterruptedDemoIT {
                         List.of(arguments))
                 .flatMap(List::stream)
                 .toList();
-        started = Optional.of(new ProcessBuilder(command)
+        demoProcess = Optional.of(new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start());
     }
 
     private Process demo() {
-        return started.orElseThrow();
+        return demoProcess.orElseThrow();
     }
 
     private void interruptWhen(BooleanSupplier condition) throws IOException, InterruptedException {
@@ -193,13 +193,15 @@ class InterruptedDemoIT {
                 .inheritIO()
                 .start()
                 .waitFor();
-        assertThat(demo().waitFor(60, TimeUnit.SECONDS)).as("the demo exits within 60 s of SIGINT").isTrue();
+        assertThat(demo().waitFor(60, TimeUnit.SECONDS))
+                .as("the demo exits within 60 s of SIGINT")
+                .isTrue();
     }
 
     private void assertNothingIsLeft() throws IOException {
         assertThat(demo().exitValue()).isEqualTo(128 + 2);
         assertThat(spawnedCommandLines().toList()).isEmpty();
-        assertThat(scratchFolders())
+        assertThat(remainingTempFiles())
                 .as("remaining temporary files; output of the demo: %s", Files.readString(output))
                 .isEmpty();
         assertThat(output).content().doesNotContain("quorate:").doesNotContain("Exception");
@@ -208,7 +210,7 @@ class InterruptedDemoIT {
     private boolean hasPrinted(String text) {
         try {
             return Files.readString(output).contains(text);
-        } catch (IOException notYet) {
+        } catch (IOException notCreatedYet) {
             return false;
         }
     }
@@ -222,17 +224,17 @@ class InterruptedDemoIT {
         return ProcessHandle.allProcesses()
                 .filter(process -> process.pid() != demo().pid())
                 .flatMap(process -> process.info().commandLine().stream())
-                .filter(command -> command.contains(work.toString()));
+                .filter(command -> command.contains(workFolder.toString()));
     }
 
-    private List<Path> scratchFolders() throws IOException {
-        try (Stream<Path> all = Files.walk(work.resolve("tmp"))) {
+    private List<Path> remainingTempFiles() throws IOException {
+        try (Stream<Path> all = Files.walk(workFolder.resolve("tmp"))) {
             return all.skip(1).toList();
         }
     }
 
     /** Finds incomplete cache entries, whose names end in {@code unpack} and a number, or in {@code .new}. */
-    private static List<Path> scratchFiles(Path cache) throws IOException {
+    private static List<Path> incompleteCacheEntries(Path cache) throws IOException {
         try (Stream<Path> all = Files.walk(cache, 3)) {
             return all.filter(file -> file.getFileName().toString().matches(".*(unpack\\d+|\\.new)"))
                     .toList();

@@ -23,19 +23,19 @@ import org.junit.jupiter.api.io.TempDir;
 /** An idle Raft node loses the database that holds its log. */
 class JournalGoneIT {
 
-    private static final ServerDistribution SERVER = ServerDistribution.MYSQL_8_0;
+    private static final ServerDistribution DISTRIBUTION = ServerDistribution.MYSQL_8_0;
 
     /** Long enough for the test to notice the paused server and resume it. */
-    private static final int GONE_SECONDS = 8;
+    private static final int BACKEND_GONE_SECONDS = 8;
 
     @TempDir
     Path folder;
 
-    private LocalNode start(Map<String, ?> database) throws IOException {
-        Map<String, Object> settings = new TreeMap<>(database);
+    private LocalNode start(Map<String, ?> backendSettings) throws IOException {
+        Map<String, Object> settings = new TreeMap<>(backendSettings);
         settings.put("RaftEnabled", true);
         settings.put("RaftDataDir", folder.resolve("raft").toString());
-        settings.put("RaftBackendGoneSeconds", GONE_SECONDS);
+        settings.put("RaftBackendGoneSeconds", BACKEND_GONE_SECONDS);
         settings.put("RaftBind", "127.0.0.1:" + FreePort.take());
         LocalNode node = LocalNode.withSeeds(List.of(), settings);
         await().atMost(Duration.ofSeconds(60))
@@ -64,7 +64,7 @@ class JournalGoneIT {
             Files.delete(folder.resolve("raft").resolve("quorate-log.db"));
             assertThat(node.awaitTermination().orElseThrow())
                     .contains(
-                            "could not be written for " + GONE_SECONDS + " s (RaftBackendGoneSeconds)",
+                            "could not be written for " + BACKEND_GONE_SECONDS + " s (RaftBackendGoneSeconds)",
                             "was deleted or moved");
         }
     }
@@ -72,9 +72,9 @@ class JournalGoneIT {
     @Test
     void theNodeSurvivesAShortBackendOutageAndStopsAfterALongOne() throws IOException {
         try (Sandbox sandbox = Sandbox.open(message -> {})) {
-            sandbox.whyUnavailable(SERVER).ifPresent(Assumptions::abort);
-            SandboxServer server =
-                    sandbox.start(ServerSpec.of(SERVER).with("innodb-flush-log-at-trx-commit=1", "sync-binlog=1"));
+            sandbox.whyUnavailable(DISTRIBUTION).ifPresent(Assumptions::abort);
+            SandboxServer server = sandbox.start(
+                    ServerSpec.of(DISTRIBUTION).with("innodb-flush-log-at-trx-commit=1", "sync-binlog=1"));
             server.execute(
                     "CREATE DATABASE quorate",
                     "CREATE USER journal@'%' IDENTIFIED BY 'secret'",
@@ -97,7 +97,7 @@ class JournalGoneIT {
                 server.stop();
                 assertThat(node.awaitTermination().orElseThrow())
                         .contains(
-                                "could not be written for " + GONE_SECONDS + " s",
+                                "could not be written for " + BACKEND_GONE_SECONDS + " s",
                                 "MySQL schema quorate at",
                                 "The other nodes continue");
             }

@@ -16,16 +16,16 @@ class LargeFleetIT {
     private static final int SERVERS = CLUSTERS * SimulatedFleet.CLUSTER_SIZE;
 
     @Test
-    void failsOverManyClustersAfterARestartWhileOthersAreSilent() throws IOException {
+    void failsOverManyClustersAfterARestartWhileOtherClustersHang() throws IOException {
         try (SimulatedFleet fleet = new SimulatedFleet(CLUSTERS);
                 LocalNode node =
                         LocalNode.withSeeds(fleet.primaries(cluster -> true), Map.of("MaxPingsPerSecond", 10))) {
-            await(() -> reachable(node) == SERVERS
+            await(() -> countReachable(node) == SERVERS
                     && node.readModel().state().clusters().byName().size() == CLUSTERS);
             node.restart();
-            await(() -> reachable(node) == SERVERS);
+            await(() -> countReachable(node) == SERVERS);
 
-            fleet.silence(fleet.servers(cluster -> cluster % 3 == 0));
+            fleet.makeUnresponsive(fleet.servers(cluster -> cluster % 3 == 0));
             fleet.kill(fleet.primaries(cluster -> cluster % 3 == 1));
 
             await(() -> fleet.repointed() == 20
@@ -39,7 +39,7 @@ class LargeFleetIT {
         }
     }
 
-    private static long reachable(LocalNode node) {
+    private static long countReachable(LocalNode node) {
         return node.readModel().view().clusters().stream()
                 .flatMap(cluster -> cluster.topology().members().stream())
                 .filter(member -> member.isLastCheckValid())

@@ -22,7 +22,7 @@ final class LargeTransaction {
         fixture.load().stop();
         fixture.primary().execute("CREATE TABLE app.large (id INT PRIMARY KEY, content LONGTEXT)");
         LargeTransaction transaction = new LargeTransaction(fixture.primary());
-        long end = transaction.endOfLog();
+        long end = transaction.binaryLogPosition();
         FailoverFixture.waiting("the table is replicated")
                 .until(() -> replicas.stream().allMatch(replica -> position(replica, "Exec") == end));
         return transaction;
@@ -31,7 +31,7 @@ final class LargeTransaction {
     /** Kills the primary when this replica has received some of the rows. All of them would take about a minute. */
     void killWhileSendingTo(SandboxServer replica) {
         StallableLink link = primary.link().orElseThrow();
-        long start = endOfLog();
+        long start = binaryLogPosition();
         link.slowBy(Duration.ofMillis(50));
         primary.execute("INSERT INTO app.large WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n"
                 + " WHERE i < 1000) SELECT i, REPEAT('x', 20000) FROM n");
@@ -41,7 +41,7 @@ final class LargeTransaction {
         link.cut();
     }
 
-    private long endOfLog() {
+    private long binaryLogPosition() {
         return Long.parseLong(
                 primary.queryColumn("SHOW MASTER STATUS", "Position").orElseThrow());
     }

@@ -17,10 +17,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The JVM options that {@code bin/quorate} chooses, with a {@code java} that prints its arguments. */
 class LauncherTest {
 
-    private static final String LEVEL = "-XX:TieredStopAtLevel=";
-    private static final String ARCHIVE = "-XX:SharedArchiveFile=";
+    private static final String TIER_OPTION = "-XX:TieredStopAtLevel=";
+    private static final String ARCHIVE_OPTION = "-XX:SharedArchiveFile=";
 
-    private static final String JAVA = """
+    private static final String FAKE_JAVA_SCRIPT = """
             #!/bin/sh
             for argument; do
               case $argument in -XX:ArchiveClassesAtExit=*) printf new >"${argument#*=}" ;; esac
@@ -41,54 +41,56 @@ class LauncherTest {
         "echo 12, server, '',",
         "exit 127, server, '',"
     })
-    void turnsTheOptimisingCompilerOffOnSmallHosts(String nproc, String command, String options, String level)
+    void turnsTheOptimisingCompilerOffOnSmallHosts(String nprocScript, String command, String options, String level)
             throws IOException {
-        install(true, nproc);
+        install(true, nprocScript);
 
         List<String> arguments = launch(command, options);
 
         assertThat(arguments).endsWith("io.quorate.app.Main", command);
         assertThat(arguments.stream()
-                        .filter(argument -> argument.startsWith(LEVEL))
+                        .filter(argument -> argument.startsWith(TIER_OPTION))
                         .reduce((earlier, later) -> later))
-                .isEqualTo(Optional.ofNullable(level).map(LEVEL::concat));
+                .isEqualTo(Optional.ofNullable(level).map(TIER_OPTION::concat));
     }
 
     /** The JVM would load a stale CDS archive, reject it without a message, and keep its memory. */
     @ParameterizedTest
     @CsvSource({"true, lib", "false, target"})
-    void replacesTheArchiveWhenTheJarHasAnotherModificationTime(boolean isPackage, String jars) throws IOException {
+    void replacesTheArchiveWhenTheJarHasAnotherModificationTime(boolean isPackage, String jarFolder)
+            throws IOException {
         install(isPackage, "echo 2");
-        Path first = archive();
+        Path first = launchAndGetArchive();
         Files.writeString(first, "kept");
-        assertThat(archive()).hasContent("kept");
+        assertThat(launchAndGetArchive()).hasContent("kept");
 
-        Files.setLastModifiedTime(home.resolve(jars).resolve("quorate.jar"), FileTime.fromMillis(1_000_000_000_000L));
+        Files.setLastModifiedTime(
+                home.resolve(jarFolder).resolve("quorate.jar"), FileTime.fromMillis(1_000_000_000_000L));
 
-        Path second = archive();
+        Path second = launchAndGetArchive();
         assertThat(second).hasContent("new");
         try (Stream<Path> files = Files.list(second.getParent())) {
             assertThat(files.filter(file -> file.toString().endsWith(".jsa"))).containsExactly(second);
         }
     }
 
-    private Path archive() throws IOException {
+    private Path launchAndGetArchive() throws IOException {
         return launch("server", "").stream()
-                .filter(argument -> argument.startsWith(ARCHIVE))
-                .map(argument -> Path.of(argument.substring(ARCHIVE.length())))
+                .filter(argument -> argument.startsWith(ARCHIVE_OPTION))
+                .map(argument -> Path.of(argument.substring(ARCHIVE_OPTION.length())))
                 .findFirst()
                 .orElseThrow();
     }
 
-    private void install(boolean isPackage, String nproc) throws IOException {
+    private void install(boolean isPackage, String nprocScript) throws IOException {
         for (String script : List.of("bin/quorate", "bin/lib/java.sh", "bin/lib/layout.sh", "bin/lib/build.sh")) {
             write(script, Files.readString(Path.of(script)));
         }
         write(isPackage ? "lib/build-id" : "target/lib/library.jar", "test\n");
         write(isPackage ? "lib/quorate.jar" : "target/quorate.jar", "");
         write("jdk/release", "JAVA_VERSION=\"17.0.1\"\n");
-        write("jdk/bin/java", JAVA);
-        write("path/nproc", "#!/bin/sh\n" + nproc + "\n");
+        write("jdk/bin/java", FAKE_JAVA_SCRIPT);
+        write("path/nproc", "#!/bin/sh\n" + nprocScript + "\n");
     }
 
     private List<String> launch(String command, String options) throws IOException {

@@ -67,7 +67,7 @@ class LivingPrimaryIT {
 
             // The primary is recorded as its own successor, which must not block a failover.
             primary.kill();
-            fixture.assertThatRecovery(fixture.awaitRecovery(2)).isFollowedByAll();
+            fixture.assertThatRecovery(fixture.awaitRecovery(2)).replicatesToAllReplicas();
         }
     }
 
@@ -125,14 +125,15 @@ class LivingPrimaryIT {
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_9", "MARIADB_11_4"})
     void enablesSemiSyncOnAnotherReplicaWhenTheOnlySemiSyncReplicaDies(ServerDistribution distribution) {
-        String enabled = "rpl_semi_sync_" + (distribution.isMariaDb() ? "slave" : "replica") + "_enabled";
+        String replicaEnabledVariable =
+                "rpl_semi_sync_" + (distribution.isMariaDb() ? "slave" : "replica") + "_enabled";
         try (FailoverFixture fixture = FailoverFixture.start(
                 distribution,
                 builder -> builder.replicas(2).with(LosslessSemiSync.options(distribution)),
                 SEMI_SYNC_RECOVERY)) {
             SandboxServer other = fixture.server("replica2");
             other.replication().stop();
-            other.execute("SET GLOBAL " + enabled + " = 0");
+            other.execute("SET GLOBAL " + replicaEnabledVariable + " = 0");
             other.replication().start();
             LosslessSemiSync.setSourceEnabled(fixture.primary(), true);
             fixture.awaitRows(20);
@@ -141,7 +142,8 @@ class LivingPrimaryIT {
 
             awaitSuccessfulRecovery(fixture, RecoveryKind.SEMI_SYNC, "LockedSemiSyncMaster");
             fixture.awaitRows(20);
-            assertThat(other.queryOne("SELECT @@GLOBAL." + enabled)).contains("1");
+            assertThat(other.queryOne("SELECT @@GLOBAL." + replicaEnabledVariable))
+                    .contains("1");
         }
     }
 
@@ -149,37 +151,46 @@ class LivingPrimaryIT {
     void promotesTheSurvivingCoPrimary() {
         try (FailoverFixture fixture =
                 FailoverFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(3))) {
-            SandboxServer other = fixture.makeCoPrimary("replica2");
+            SandboxServer coPrimary = fixture.makeCoPrimary("replica2");
             fixture.awaitRows(20);
             List<SandboxServer> replicas = fixture.servers().replicas();
-            JsonNode ready =
+            JsonNode readiness =
                     fixture.operator().forecast("readiness", fixture.primary().key());
-            assertThat(ready.path("isRepaired").asBoolean()).as("%s", ready).isTrue();
-            assertThat(ready.path("successor").asText()).isEqualTo(other.key().toString());
+            assertThat(readiness.path("isRepaired").asBoolean())
+                    .as("%s", readiness)
+                    .isTrue();
+            assertThat(readiness.path("successor").asText())
+                    .isEqualTo(coPrimary.key().toString());
 
             fixture.operator().disableRecoveries();
             fixture.primary().kill();
-            var received = fixture.received(replicas);
-            FailoverFixture.waiting("the why report names the global recovery switch as the obstacle").untilAsserted(() -> {
-                JsonNode why =
-                        fixture.operator().forecast("why", fixture.primary().key());
-                assertThat(why.path("code").asText()).as("%s", why).isEqualTo("dead_co_primary");
-                assertThat(why.path("obstacle").asText()).as("%s", why).isEqualTo("global_switch");
-                assertThat(why.path("successor").asText())
-                        .as("%s", why)
-                        .isEqualTo(other.key().toString());
-            });
+            var received = fixture.receivedGtids(replicas);
+            FailoverFixture.waiting("the why report names the global recovery switch as the obstacle")
+                    .untilAsserted(() -> {
+                        JsonNode explanation = fixture.operator()
+                                .forecast("why", fixture.primary().key());
+                        assertThat(explanation.path("code").asText())
+                                .as("%s", explanation)
+                                .isEqualTo("dead_co_primary");
+                        assertThat(explanation.path("obstacle").asText())
+                                .as("%s", explanation)
+                                .isEqualTo("global_switch");
+                        assertThat(explanation.path("successor").asText())
+                                .as("%s", explanation)
+                                .isEqualTo(coPrimary.key().toString());
+                    });
             fixture.operator().enableRecoveries();
 
             RecoveryRecord recovery = awaitSuccessfulRecovery(fixture, RecoveryKind.CO_PRIMARY, "DeadCoMaster");
-            assertThat(recovery.successor()).contains(other.key());
+            assertThat(recovery.successor()).contains(coPrimary.key());
             fixture.assertThatRecovery(recovery).hasAllTransactions(received).hasDowntimed(fixture.primary());
-            assertThat(fixture.writable()).containsExactly(other);
-            assertThat(other.replication().source()).contains(fixture.primary().key());
-            other.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (2000000000)");
+            assertThat(fixture.writableServers()).containsExactly(coPrimary);
+            assertThat(coPrimary.replication().source())
+                    .contains(fixture.primary().key());
+            coPrimary.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (2000000000)");
             for (SandboxServer replica : replicas) {
-                if (replica != other) {
-                    assertThat(replica.replication().source()).contains(other.key());
+                if (replica != coPrimary) {
+                    assertThat(replica.replication().source()).contains(coPrimary.key());
                     FailoverFixture.waiting(replica + " has the new primary's row")
                             .until(() -> ServerInspector.of(replica).hasRow(2_000_000_000));
                 }
@@ -191,16 +202,16 @@ class LivingPrimaryIT {
     void promotesTheSurvivingCoPrimaryWhenAReplicaDiesToo() {
         try (FailoverFixture fixture =
                 FailoverFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(3))) {
-            SandboxServer other = fixture.makeCoPrimary("replica2");
+            SandboxServer coPrimary = fixture.makeCoPrimary("replica2");
             fixture.awaitRows(20);
             fixture.server("replica1").kill();
             fixture.primary().kill();
 
             RecoveryRecord recovery =
                     awaitSuccessfulRecovery(fixture, RecoveryKind.CO_PRIMARY, "DeadCoMasterAndSomeReplicas");
-            assertThat(recovery.successor()).contains(other.key());
-            assertThat(fixture.writable()).containsExactly(other);
-            assertThat(fixture.server("replica3").replication().source()).contains(other.key());
+            assertThat(recovery.successor()).contains(coPrimary.key());
+            assertThat(fixture.writableServers()).containsExactly(coPrimary);
+            assertThat(fixture.server("replica3").replication().source()).contains(coPrimary.key());
         }
     }
 

@@ -56,35 +56,36 @@ public final class LocalNode implements AutoCloseable {
      * Starts a node with these discovery seeds and additional configuration keys. The values are serialized as JSON.
      */
     public static LocalNode withSeeds(List<InstanceKey> seeds, Map<String, ?> overrides) {
-        Map<String, Object> all = new TreeMap<>(overrides);
-        all.put("DiscoverySeeds", seeds.stream().map(InstanceKey::toString).toList());
+        Map<String, Object> settingsWithSeeds = new TreeMap<>(overrides);
+        settingsWithSeeds.put(
+                "DiscoverySeeds", seeds.stream().map(InstanceKey::toString).toList());
         try {
-            return new LocalNode(Files.createTempDirectory("quorate-node"), all);
+            return new LocalNode(Files.createTempDirectory("quorate-node"), settingsWithSeeds);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private Path file() {
+    private Path configFile() {
         return folder.resolve("quorate.conf.json");
     }
 
-    private LoadResult read() {
-        return new ConfigurationLoader(ConfigEnvironment.ofProcess()).load(file());
+    private LoadResult loadConfiguration() {
+        return new ConfigurationLoader(ConfigEnvironment.ofProcess()).load(configFile());
     }
 
     private Node start() throws IOException {
-        JSON.writeValue(file().toFile(), settings);
-        LoadResult result = read();
+        JSON.writeValue(configFile().toFile(), settings);
+        LoadResult result = loadConfiguration();
         Configuration configuration = result.configuration()
                 .orElseThrow(() -> new IllegalArgumentException(result.errors().toString()));
-        return Node.start(new LiveConfiguration(configuration, this::read), NodeMode.ALL);
+        return Node.start(new LiveConfiguration(configuration, this::loadConfiguration), NodeMode.ALL);
     }
 
     /** Writes these settings to the configuration file. They take effect at the next reload or restart. */
-    public void edit(Map<String, ?> changed) throws IOException {
+    public void editConfiguration(Map<String, ?> changed) throws IOException {
         settings.putAll(changed);
-        JSON.writeValue(file().toFile(), settings);
+        JSON.writeValue(configFile().toFile(), settings);
     }
 
     /** Reloads the configuration, as SIGHUP does. */
@@ -97,8 +98,8 @@ public final class LocalNode implements AutoCloseable {
     }
 
     /** A client for the node's HTTP API. */
-    public Operator operator() {
-        return new Operator(node.awaitAddress());
+    public OperatorClient operator() {
+        return new OperatorClient(node.awaitAddress());
     }
 
     /** Waits until the node has stopped, and returns the reason unless the stop was requested. */

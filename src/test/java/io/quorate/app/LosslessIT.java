@@ -39,7 +39,7 @@ class LosslessIT {
             try (Statement statement = client.createStatement()) {
                 statement.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (" + row + ")");
                 return true;
-            } catch (SQLException noAnswer) {
+            } catch (SQLException notAcknowledged) {
                 return false;
             }
         });
@@ -49,17 +49,17 @@ class LosslessIT {
     @EnumSource(names = {"MYSQL_9", "MARIADB_11_4"})
     void aRowThatOnlyTheFormerPrimaryHasIsNeverAcknowledged(ServerDistribution distribution) throws SQLException {
         try (FailoverFixture fixture = start(distribution)) {
-            SandboxServer former = fixture.primary();
-            try (Connection client = former.connect()) {
-                former.pause();
+            SandboxServer formerPrimary = fixture.primary();
+            try (Connection client = formerPrimary.connect()) {
+                formerPrimary.pause();
                 CompletableFuture<Boolean> acknowledged = insertAsync(client, 2_000_000_000);
                 RecoveryRecord recovery = fixture.awaitRecovery();
                 SandboxServer promoted = fixture.server(recovery.successor().orElseThrow());
                 assertThat(LosslessSemiSync.isSourceEnabled(promoted)).isTrue();
 
-                former.resume();
+                formerPrimary.resume();
                 FailoverFixture.waiting("the former primary is read-only, although a commit is waiting on it")
-                        .until(former::isSeenReadOnly);
+                        .until(formerPrimary::isSeenReadOnly);
                 assertThat(acknowledged.join()).isFalse();
                 assertThat(ServerInspector.of(promoted).hasRow(2_000_000_000)).isFalse();
             }
@@ -74,23 +74,25 @@ class LosslessIT {
     @EnumSource(names = {"MYSQL_9", "MARIADB_11_4"})
     void rejoinDisablesSourceSideSemiSyncOnTheFormerPrimary(ServerDistribution distribution) {
         try (FailoverFixture fixture = start(distribution)) {
-            SandboxServer former = fixture.primary();
+            SandboxServer formerPrimary = fixture.primary();
             fixture.load().stop();
-            former.kill();
+            formerPrimary.kill();
             RecoveryRecord recovery = fixture.awaitRecovery();
             SandboxServer promoted = fixture.server(recovery.successor().orElseThrow());
-            former.start();
+            formerPrimary.start();
             FailoverFixture.waiting("a recovery step reports that the former primary is back")
                     .untilAsserted(() -> assertThat(fixture.steps(recovery))
-                            .anyMatch(step -> step.startsWith(former.key() + " came back")));
-            LosslessSemiSync.setSourceEnabled(former, true);
+                            .anyMatch(step -> step.startsWith(formerPrimary.key() + " came back")));
+            LosslessSemiSync.setSourceEnabled(formerPrimary, true);
             fixture.operator()
-                    .command(
-                            "rejoin/" + former.key().host() + "/" + former.key().port());
+                    .command("rejoin/" + formerPrimary.key().host() + "/"
+                            + formerPrimary.key().port());
             promoted.execute("CREATE DATABASE later");
             FailoverFixture.waiting("the former primary replicates from the new primary")
-                    .until(() -> former.queryOne("SHOW DATABASES LIKE 'later'").isPresent());
-            assertThat(LosslessSemiSync.isSourceEnabled(former)).isFalse();
+                    .until(() -> formerPrimary
+                            .queryOne("SHOW DATABASES LIKE 'later'")
+                            .isPresent());
+            assertThat(LosslessSemiSync.isSourceEnabled(formerPrimary)).isFalse();
         }
     }
 }

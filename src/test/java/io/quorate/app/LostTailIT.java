@@ -20,18 +20,18 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 class LostTailIT {
 
-    private static final int FIRST_LOST = 1_000_000;
-    private static final int FIRST_NEW = 2_000_000;
+    private static final int FIRST_LOST_ROW = 1_000_000;
+    private static final int FIRST_NEW_ROW = 2_000_000;
 
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_5_7", "MARIADB_11_4"})
-    void replicasThatHoldTheLostTransactionsAreReportedAndTheClusterIsNotReady(
+    void reportsIncompleteReplicasAndNotReadyWhenThePrimaryReusesGtids(
             ServerDistribution distribution, @TempDir Path folder) throws Exception {
         HookGate gate = new HookGate(folder);
         try (FailoverFixture fixture = start(distribution, gate)) {
             SandboxServer primary = fixture.primary();
             loseFiveRows(fixture, gate, folder);
-            insert(primary, FIRST_NEW, 20);
+            insert(primary, FIRST_NEW_ROW, 20);
             gate.open();
             assertThat(fixture.awaitRecovery().successor()).isEmpty();
             fixture.awaitDiagnosis(primary, "MasterIdentityChanged", "");
@@ -43,8 +43,8 @@ class LostTailIT {
 
             for (SandboxServer replica : fixture.servers().replicas()) {
                 FailoverFixture.waiting(replica + " receives the last row")
-                        .until(() -> ServerInspector.of(replica).hasRow(FIRST_NEW + 19));
-                assertThat(ServerInspector.of(replica).hasRow(FIRST_NEW)).isFalse();
+                        .until(() -> ServerInspector.of(replica).hasRow(FIRST_NEW_ROW + 19));
+                assertThat(ServerInspector.of(replica).hasRow(FIRST_NEW_ROW)).isFalse();
                 fixture.awaitDiagnosis(replica, "IncompleteReplica", "");
                 FailoverFixture.waiting("the server is tagged")
                         .until(() ->
@@ -60,22 +60,22 @@ class LostTailIT {
             ServerDistribution distribution, @TempDir Path folder) throws Exception {
         HookGate gate = new HookGate(folder);
         try (FailoverFixture fixture = start(distribution, gate)) {
-            SandboxServer old = fixture.primary();
+            SandboxServer oldPrimary = fixture.primary();
             loseFiveRows(fixture, gate, folder);
-            insert(old, FIRST_NEW, 2);
+            insert(oldPrimary, FIRST_NEW_ROW, 2);
             gate.open();
 
-            RecoveryRecord recovery = fixture.awaitSettled(fixture.awaitRecovery());
+            RecoveryRecord recovery = fixture.awaitHooksFinished(fixture.awaitRecovery());
 
             SandboxServer promoted = fixture.server(recovery.successor().orElseThrow());
-            assertThat(ServerInspector.of(promoted).hasRow(FIRST_LOST + 4)).isTrue();
-            assertThat(fixture.writable()).containsExactly(promoted);
-            assertRejoinIsRefused(fixture, old);
+            assertThat(ServerInspector.of(promoted).hasRow(FIRST_LOST_ROW + 4)).isTrue();
+            assertThat(fixture.writableServers()).containsExactly(promoted);
+            assertRejoinIsRefused(fixture, oldPrimary);
 
             FailoverFixture.waiting("the server is tagged")
-                    .until(() -> fixture.member(old).annotations().tags().containsKey("reused-gtids"));
-            old.restart();
-            assertRejoinIsRefused(fixture, old);
+                    .until(() -> fixture.member(oldPrimary).annotations().tags().containsKey("reused-gtids"));
+            oldPrimary.restart();
+            assertRejoinIsRefused(fixture, oldPrimary);
         }
     }
 
@@ -93,10 +93,10 @@ class LostTailIT {
         primary.pause();
         run("cp", "-a", primary.dataFolder().toString(), copy.toString());
         primary.resume();
-        insert(primary, FIRST_LOST, 5);
+        insert(primary, FIRST_LOST_ROW, 5);
         for (SandboxServer replica : fixture.servers().replicas()) {
             FailoverFixture.waiting(replica + " has the rows")
-                    .until(() -> ServerInspector.of(replica).hasRow(FIRST_LOST + 4));
+                    .until(() -> ServerInspector.of(replica).hasRow(FIRST_LOST_ROW + 4));
         }
         primary.kill();
         run("rm", "-r", primary.dataFolder().toString());
@@ -106,16 +106,16 @@ class LostTailIT {
         primary.execute("SET GLOBAL read_only = 0");
     }
 
-    private static void assertRejoinIsRefused(FailoverFixture fixture, SandboxServer old) {
+    private static void assertRejoinIsRefused(FailoverFixture fixture, SandboxServer oldPrimary) {
         FailoverFixture.waiting("the old primary is quarantined")
                 .until(() -> QuarantinedServer.of(fixture.node().readModel().view()).stream()
-                        .anyMatch(server -> server.key().equals(old.key())));
+                        .anyMatch(server -> server.key().equals(oldPrimary.key())));
         assertThat(fixture.operator()
-                        .read("rejoin/" + old.key().host() + "/" + old.port())
+                        .read("rejoin/" + oldPrimary.key().host() + "/" + oldPrimary.port())
                         .path("Code")
                         .asText())
                 .isEqualTo("ERROR");
-        assertThat(old.replication().source()).isEmpty();
+        assertThat(oldPrimary.replication().source()).isEmpty();
     }
 
     private static void awaitNotReady(FailoverFixture fixture) {

@@ -1,8 +1,8 @@
 package io.quorate.app;
 
 import static io.quorate.app.FailoverFixture.waiting;
-import static io.quorate.app.TwoClusters.SHOP;
-import static io.quorate.app.TwoClusters.USERS;
+import static io.quorate.app.MultiSourceFixture.SHOP_CHANNEL;
+import static io.quorate.app.MultiSourceFixture.USERS_CHANNEL;
 import static io.quorate.sandbox.SandboxTopology.PRIMARY;
 import static io.quorate.sandbox.ServerDistribution.MARIADB_11_4;
 import static io.quorate.sandbox.ServerDistribution.MYSQL_8_4;
@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.analysis.DiagnosisCode;
-import io.quorate.app.TwoClusters.Channel;
+import io.quorate.app.MultiSourceFixture.Channel;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.readmodel.ClusterView;
@@ -31,123 +31,125 @@ class MultiSourceIT {
 
     @Test
     void eachFailoverMovesOnlyItsOwnChannel() {
-        failOverBoth(MYSQL_8_4);
+        assertEachFailoverMovesOnlyItsChannel(MYSQL_8_4);
     }
 
     @Test
     @Tag("long")
     void eachFailoverMovesOnlyItsOwnChannelOnMariaDb() {
-        failOverBoth(MARIADB_11_4);
+        assertEachFailoverMovesOnlyItsChannel(MARIADB_11_4);
     }
 
-    private static void failOverBoth(ServerDistribution distribution) {
-        try (TwoClusters fleet = new TwoClusters(distribution, PRIMARY)) {
-            SandboxServer nextUsers = fleet.users.server("replica1");
-            SandboxServer nextShop = fleet.shop.server("replica1");
-            Channel shop = fleet.awaitFlow(SHOP, fleet.shop.primary(), fleet.shop.primary());
-            fleet.awaitFlow(USERS, fleet.users.primary(), fleet.users.primary());
-            fleet.awaitRows(USERS, nextUsers);
+    private static void assertEachFailoverMovesOnlyItsChannel(ServerDistribution distribution) {
+        try (MultiSourceFixture fixture = new MultiSourceFixture(distribution, PRIMARY)) {
+            SandboxServer usersSuccessor = fixture.users.server("replica1");
+            SandboxServer shopSuccessor = fixture.shop.server("replica1");
+            Channel shop = fixture.awaitReplicationOver(SHOP_CHANNEL, fixture.shop.primary(), fixture.shop.primary());
+            fixture.awaitReplicationOver(USERS_CHANNEL, fixture.users.primary(), fixture.users.primary());
+            fixture.awaitRows(USERS_CHANNEL, usersSuccessor);
             waiting("the replica is found below the second primary")
-                    .until(() -> fleet.view().member(nextUsers.key()).isPresent());
-            fleet.node.operator().setPromotionRule(fleet.multiSource.key(), "prefer");
+                    .until(() -> fixture.view().member(usersSuccessor.key()).isPresent());
+            fixture.node.operator().setPromotionRule(fixture.multiSource.key(), "prefer");
 
-            fleet.users.primary().kill();
+            fixture.users.primary().kill();
 
-            RecoveryRecord.Result result = fleet.awaitRecoveryOf(fleet.users.primary());
-            assertThat(result.successor()).contains(nextUsers.key());
+            RecoveryRecord.Result result = fixture.awaitRecoveryOf(fixture.users.primary());
+            assertThat(result.successor()).contains(usersSuccessor.key());
             assertThat(result.lostReplicas()).isEmpty();
             assertThat(result.errors()).isEmpty();
-            Channel users = fleet.awaitFlow(USERS, nextUsers, nextUsers);
-            assertThat(fleet.channel(SHOP)).contains(shop);
-            fleet.awaitHealthy(nextUsers, 2);
-            fleet.awaitHealthy(fleet.shop.primary(), 3);
+            Channel users = fixture.awaitReplicationOver(USERS_CHANNEL, usersSuccessor, usersSuccessor);
+            assertThat(fixture.channel(SHOP_CHANNEL)).contains(shop);
+            fixture.awaitHealthy(usersSuccessor, 2);
+            fixture.awaitHealthy(fixture.shop.primary(), 3);
 
-            fleet.shop.primary().kill();
+            fixture.shop.primary().kill();
 
-            result = fleet.awaitRecoveryOf(fleet.shop.primary());
-            assertThat(result.successor()).contains(nextShop.key());
+            result = fixture.awaitRecoveryOf(fixture.shop.primary());
+            assertThat(result.successor()).contains(shopSuccessor.key());
             assertThat(result.lostReplicas()).isEmpty();
-            fleet.awaitFlow(SHOP, nextShop, nextShop);
-            assertThat(fleet.channel(USERS)).contains(users);
-            assertThat(fleet.hasSchemaOf(SHOP, nextUsers)).isFalse();
-            assertThat(fleet.hasSchemaOf(USERS, nextShop)).isFalse();
+            fixture.awaitReplicationOver(SHOP_CHANNEL, shopSuccessor, shopSuccessor);
+            assertThat(fixture.channel(USERS_CHANNEL)).contains(users);
+            assertThat(fixture.hasSchemaOf(SHOP_CHANNEL, usersSuccessor)).isFalse();
+            assertThat(fixture.hasSchemaOf(USERS_CHANNEL, shopSuccessor)).isFalse();
         }
     }
 
     @Test
     void plannedChangesAndADeadIntermediateSourceMoveOnlyTheirChannel() {
-        rearrange(MARIADB_11_4);
+        assertTopologyChangesMoveOnlyTheirChannel(MARIADB_11_4);
     }
 
     @Test
     @Tag("long")
     void plannedChangesAndADeadIntermediateSourceMoveOnlyTheirChannelOnMySql() {
-        rearrange(MYSQL_8_4);
+        assertTopologyChangesMoveOnlyTheirChannel(MYSQL_8_4);
     }
 
-    private static void rearrange(ServerDistribution distribution) {
-        try (TwoClusters fleet = new TwoClusters(distribution, PRIMARY)) {
-            SandboxServer first = fleet.users.primary();
-            SandboxServer second = fleet.users.server("replica1");
-            Operator operator = fleet.node.operator();
-            Channel shop = fleet.awaitFlow(SHOP, fleet.shop.primary(), fleet.shop.primary());
-            fleet.awaitFlow(USERS, first, first);
-            assertInBothClustersAndCountedOnce(fleet);
-            operator.setPromotionRule(fleet.multiSource.key(), "prefer");
+    private static void assertTopologyChangesMoveOnlyTheirChannel(ServerDistribution distribution) {
+        try (MultiSourceFixture fixture = new MultiSourceFixture(distribution, PRIMARY)) {
+            SandboxServer first = fixture.users.primary();
+            SandboxServer second = fixture.users.server("replica1");
+            OperatorClient operatorClient = fixture.node.operator();
+            Channel shop = fixture.awaitReplicationOver(SHOP_CHANNEL, fixture.shop.primary(), fixture.shop.primary());
+            fixture.awaitReplicationOver(USERS_CHANNEL, first, first);
+            assertInBothClustersAndCountedOnce(fixture);
+            operatorClient.setPromotionRule(fixture.multiSource.key(), "prefer");
 
-            operator.command("graceful-master-takeover-auto/" + path(first));
-            fleet.awaitFlow(USERS, second, second);
-            fleet.awaitHealthy(second, 3);
+            operatorClient.command("graceful-master-takeover-auto/" + path(first));
+            fixture.awaitReplicationOver(USERS_CHANNEL, second, second);
+            fixture.awaitHealthy(second, 3);
 
-            operator.command("relocate/" + path(fleet.multiSource) + "/" + path(first));
-            fleet.awaitFlow(USERS, second, first);
-            fleet.awaitHealthy(second, 3);
+            operatorClient.command("relocate/" + path(fixture.multiSource) + "/" + path(first));
+            fixture.awaitReplicationOver(USERS_CHANNEL, second, first);
+            fixture.awaitHealthy(second, 3);
 
             first.kill();
-            fleet.awaitFlow(USERS, second, second);
-            assertThat(fleet.channel(SHOP)).contains(shop);
+            fixture.awaitReplicationOver(USERS_CHANNEL, second, second);
+            assertThat(fixture.channel(SHOP_CHANNEL)).contains(shop);
         }
     }
 
-    private static void assertInBothClustersAndCountedOnce(TwoClusters fleet) {
-        Operator operator = fleet.node.operator();
-        for (SandboxServer primary : List.of(fleet.shop.primary(), fleet.users.primary())) {
-            ClusterView cluster = fleet.awaitHealthy(primary, 3);
+    private static void assertInBothClustersAndCountedOnce(MultiSourceFixture fixture) {
+        OperatorClient operatorClient = fixture.node.operator();
+        for (SandboxServer primary : List.of(fixture.shop.primary(), fixture.users.primary())) {
+            ClusterView cluster = fixture.awaitHealthy(primary, 3);
             assertThat(cluster.diagnoses()).allMatch(diagnosis -> diagnosis.code() == DiagnosisCode.NO_PROBLEM);
-            assertThat(operator.read("cluster/" + primary.key()))
-                    .filteredOn(server -> server.at("/Key/Port").asInt() == fleet.multiSource.port())
+            assertThat(operatorClient.read("cluster/" + primary.key()))
+                    .filteredOn(server -> server.at("/Key/Port").asInt() == fixture.multiSource.port())
                     .extracting(server -> server.at("/MasterKey/Port").asInt())
                     .containsExactly(primary.port());
         }
-        assertThat(operator.read("all-instances")).hasSize(5);
-        assertThat(operator.read("v2/instances").path("items")).hasSize(5);
-        JsonNode server = operator.read("instance/" + path(fleet.multiSource));
+        assertThat(operatorClient.read("all-instances")).hasSize(5);
+        assertThat(operatorClient.read("v2/instances").path("items")).hasSize(5);
+        JsonNode server = operatorClient.read("instance/" + path(fixture.multiSource));
         assertThat(server.path("ClusterName").asText())
-                .isEqualTo(fleet.shop.primary().key().toString());
-        GtidSet all = ServerInspector.of(fleet.multiSource).executed();
+                .isEqualTo(fixture.shop.primary().key().toString());
+        GtidSet executedGtids = ServerInspector.of(fixture.multiSource).executedGtids();
         waiting("the GTIDs of both clusters are shown")
-                .until(() -> GtidSet.parse(operator.read("instance/" + path(fleet.multiSource))
+                .until(() -> GtidSet.parse(operatorClient
+                                .read("instance/" + path(fixture.multiSource))
                                 .path("ExecutedGtidSet")
                                 .asText())
-                        .contains(all));
+                        .contains(executedGtids));
     }
 
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_4", "MARIADB_11_4"})
     @Tag("long")
     void aReplicaThatHangsDuringTheFailoverIsRepointedLater(ServerDistribution distribution) {
-        try (TwoClusters fleet = new TwoClusters(distribution, PRIMARY)) {
-            SandboxServer next = fleet.users.server("replica1");
-            Channel shop = fleet.awaitFlow(SHOP, fleet.shop.primary(), fleet.shop.primary());
-            fleet.awaitHealthy(fleet.users.primary(), 3);
-            fleet.multiSource.pause();
-            fleet.users.primary().kill();
-            assertThat(fleet.awaitRecoveryOf(fleet.users.primary()).successor()).contains(next.key());
+        try (MultiSourceFixture fixture = new MultiSourceFixture(distribution, PRIMARY)) {
+            SandboxServer successor = fixture.users.server("replica1");
+            Channel shop = fixture.awaitReplicationOver(SHOP_CHANNEL, fixture.shop.primary(), fixture.shop.primary());
+            fixture.awaitHealthy(fixture.users.primary(), 3);
+            fixture.multiSource.pause();
+            fixture.users.primary().kill();
+            assertThat(fixture.awaitRecoveryOf(fixture.users.primary()).successor())
+                    .contains(successor.key());
 
-            fleet.multiSource.resume();
+            fixture.multiSource.resume();
 
-            fleet.awaitFlow(USERS, next, next);
-            assertThat(fleet.channel(SHOP)).contains(shop);
+            fixture.awaitReplicationOver(USERS_CHANNEL, successor, successor);
+            assertThat(fixture.channel(SHOP_CHANNEL)).contains(shop);
         }
     }
 
@@ -159,58 +161,60 @@ class MultiSourceIT {
     @EnumSource(names = {"MYSQL_8_4", "MARIADB_11_4"})
     @Tag("long")
     void aHungSourceIsConfirmedByReconnectingOnlyItsChannel(ServerDistribution distribution) {
-        try (TwoClusters fleet = new TwoClusters(distribution, "replica1")) {
-            Channel shop = fleet.awaitFlow(SHOP, fleet.shop.primary(), fleet.shop.primary());
-            fleet.awaitHealthy(fleet.users.primary(), 3);
+        try (MultiSourceFixture fixture = new MultiSourceFixture(distribution, "replica1")) {
+            Channel shop = fixture.awaitReplicationOver(SHOP_CHANNEL, fixture.shop.primary(), fixture.shop.primary());
+            fixture.awaitHealthy(fixture.users.primary(), 3);
 
-            fleet.users.server("replica1").pause();
+            fixture.users.server("replica1").pause();
 
-            fleet.awaitFlow(USERS, fleet.users.primary(), fleet.users.primary());
-            assertThat(fleet.channel(SHOP)).contains(shop);
+            fixture.awaitReplicationOver(USERS_CHANNEL, fixture.users.primary(), fixture.users.primary());
+            assertThat(fixture.channel(SHOP_CHANNEL)).contains(shop);
         }
     }
 
     @Test
-    void aNamedReplicaIsPromotedAndKeepsItsOtherChannel() {
-        promote(MARIADB_11_4, "force-master-takeover");
+    void aForcedTakeoverByTheMultiSourceReplicaKeepsItsOtherChannel() {
+        assertPromotionKeepsTheOtherChannel(MARIADB_11_4, "force-master-takeover");
     }
 
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_4", "MARIADB_11_4"})
     @Tag("long")
-    void aNamedReplicaTakesOverAndKeepsItsOtherChannel(ServerDistribution distribution) {
-        promote(distribution, "graceful-master-takeover-auto");
+    void aGracefulTakeoverByTheMultiSourceReplicaKeepsItsOtherChannel(ServerDistribution distribution) {
+        assertPromotionKeepsTheOtherChannel(distribution, "graceful-master-takeover-auto");
     }
 
-    private static void promote(ServerDistribution distribution, String command) {
-        try (TwoClusters fleet = new TwoClusters(distribution, PRIMARY)) {
-            SandboxServer replica = fleet.users.server("replica1");
-            Channel shop = fleet.awaitFlow(SHOP, fleet.shop.primary(), fleet.shop.primary());
-            var shopId = fleet.awaitHealthy(fleet.shop.primary(), 3).id();
-            var usersId = fleet.awaitHealthy(fleet.users.primary(), 3).id();
+    private static void assertPromotionKeepsTheOtherChannel(ServerDistribution distribution, String command) {
+        try (MultiSourceFixture fixture = new MultiSourceFixture(distribution, PRIMARY)) {
+            SandboxServer replica = fixture.users.server("replica1");
+            Channel shop = fixture.awaitReplicationOver(SHOP_CHANNEL, fixture.shop.primary(), fixture.shop.primary());
+            var shopId = fixture.awaitHealthy(fixture.shop.primary(), 3).id();
+            var usersId = fixture.awaitHealthy(fixture.users.primary(), 3).id();
             waiting("both clusters have recorded the replica")
-                    .until(() -> fleet.view().state().clusters().byName().values().stream()
+                    .until(() -> fixture.view().state().clusters().byName().values().stream()
                             .allMatch(entry -> entry.members().size() == 3));
 
-            fleet.node.operator().command(command + "/" + path(fleet.users.primary()) + "/" + path(fleet.multiSource));
+            fixture.node
+                    .operator()
+                    .command(command + "/" + path(fixture.users.primary()) + "/" + path(fixture.multiSource));
 
-            fleet.write(USERS, fleet.multiSource);
-            fleet.awaitRows(USERS, replica);
-            assertThat(fleet.channel(USERS)).isEmpty();
-            assertThat(fleet.awaitFlow(SHOP, fleet.shop.primary(), fleet.shop.primary()))
+            fixture.write(USERS_CHANNEL, fixture.multiSource);
+            fixture.awaitRows(USERS_CHANNEL, replica);
+            assertThat(fixture.channel(USERS_CHANNEL)).isEmpty();
+            assertThat(fixture.awaitReplicationOver(SHOP_CHANNEL, fixture.shop.primary(), fixture.shop.primary()))
                     .isEqualTo(shop);
             waiting("the multi-source replica is the primary of one cluster and a replica in the other")
                     .untilAsserted(() -> {
-                        assertThat(fleet.view().clusterOf(replica.key()).flatMap(ClusterView::id))
+                        assertThat(fixture.view().clusterOf(replica.key()).flatMap(ClusterView::id))
                                 .isEqualTo(usersId);
-                        assertThat(fleet.view()
-                                        .clusterOf(fleet.multiSource.key())
+                        assertThat(fixture.view()
+                                        .clusterOf(fixture.multiSource.key())
                                         .map(ClusterView::name))
-                                .contains(fleet.multiSource.key().toString());
+                                .contains(fixture.multiSource.key().toString());
                         ClusterView other =
-                                fleet.view().clusterById(shopId.orElseThrow()).orElseThrow();
+                                fixture.view().clusterById(shopId.orElseThrow()).orElseThrow();
                         assertThat(other.topology().members()).hasSize(3);
-                        assertThat(other.member(fleet.multiSource.key())).isPresent();
+                        assertThat(other.member(fixture.multiSource.key())).isPresent();
                     });
         }
     }

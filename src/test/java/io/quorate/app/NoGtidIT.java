@@ -56,16 +56,16 @@ class NoGtidIT {
             fixture.awaitRows(50);
             fixture.primary().kill();
 
-            RecoveryRecord first = fixture.awaitRecovery();
-            assertThat(first.result().orElseThrow().method()).isEqualTo("MasterRecoveryPseudoGTID");
-            assertThat(first.result().orElseThrow().lostReplicas()).isEmpty();
+            RecoveryRecord firstFailover = fixture.awaitRecovery();
+            assertThat(firstFailover.result().orElseThrow().method()).isEqualTo("MasterRecoveryPseudoGTID");
+            assertThat(firstFailover.result().orElseThrow().lostReplicas()).isEmpty();
             behind.replication().start();
-            long written = rows(fixture).max().orElseThrow();
-            SandboxServer primary = fixture.assertThatRecovery(first)
-                    .isFollowedByAll()
-                    .hasRowsUpTo(written)
+            long lastRow = rows(fixture).max().orElseThrow();
+            SandboxServer primary = fixture.assertThatRecovery(firstFailover)
+                    .replicatesToAllReplicas()
+                    .hasRowsUpTo(lastRow)
                     .promoted();
-            assertThat(ServerInspector.of(behind).rowsUpTo(written)).isEqualTo(written);
+            assertThat(ServerInspector.of(behind).countRowsUpTo(lastRow)).isEqualTo(lastRow);
 
             fixture.awaitHealthy(primary, 3);
             awaitPseudoGtidEntries(fixture, primary);
@@ -80,11 +80,13 @@ class NoGtidIT {
             FailoverFixture.waiting("three running replicas have row -2").until(() -> rows(fixture, -2) == 3);
             primary.kill();
 
-            RecoveryRecord second = fixture.awaitRecovery(2);
-            assertThat(second.successor()).as("%s", fixture.steps(second)).contains(preferred.key());
+            RecoveryRecord secondFailover = fixture.awaitRecovery(2);
+            assertThat(secondFailover.successor())
+                    .as("%s", fixture.steps(secondFailover))
+                    .contains(preferred.key());
             assertThat(ServerInspector.of(preferred).hasRow(-2)).isTrue();
-            fixture.assertThatRecovery(second)
-                    .isFollowedBy(fixture.servers().replicas().stream()
+            fixture.assertThatRecovery(secondFailover)
+                    .replicatesTo(fixture.servers().replicas().stream()
                             .filter(SandboxServer::isRunning)
                             .toList());
         }
@@ -116,12 +118,12 @@ class NoGtidIT {
             fixture.awaitRows(20);
             List<SandboxServer> others = List.of(fixture.server("replica2"), fixture.server("replica3"));
             LargeTransaction.prepare(fixture, others).killWhileSendingTo(others.get(0));
-            long written = fixture.load().acknowledged();
+            long lastRow = fixture.load().lastAcknowledgedRow();
 
             RecoveryRecord recovery = fixture.awaitRecovery();
             fixture.assertThatRecovery(recovery)
-                    .isFollowedBy(others)
-                    .hasRowsUpTo(written)
+                    .replicatesTo(others)
+                    .hasRowsUpTo(lastRow)
                     .hasDowntimed(fixture.primary(), behind);
             assertThat(recovery.result().orElseThrow().lostReplicas()).containsExactly(behind.key());
             assertThat(fixture.steps(recovery))
@@ -142,8 +144,8 @@ class NoGtidIT {
             SandboxServer other = fixture.server("replica2");
             LargeTransaction transaction = LargeTransaction.prepare(fixture, List.of(candidate, other));
             FailoverFixture.stopReceiving(other);
-            try (Connection backup = candidate.connect();
-                    Statement lock = backup.createStatement()) {
+            try (Connection lockHolder = candidate.connect();
+                    Statement lock = lockHolder.createStatement()) {
                 lock.execute("LOCK TABLES app.large READ");
                 transaction.killWhileSendingTo(candidate);
                 FailoverFixture.waiting("a candidate is chosen")
@@ -161,8 +163,8 @@ class NoGtidIT {
             assertThat(recovery.result().orElseThrow().isSuccessful()).isTrue();
             other.replication().start();
             fixture.assertThatRecovery(recovery)
-                    .isFollowedByAll()
-                    .hasRowsUpTo(fixture.load().acknowledged());
+                    .replicatesToAllReplicas()
+                    .hasRowsUpTo(fixture.load().lastAcknowledgedRow());
             assertThat(List.of(candidate, other))
                     .allSatisfy(server -> assertThat(server.queryOne("SELECT COUNT(*) FROM app.large"))
                             .contains("0"));

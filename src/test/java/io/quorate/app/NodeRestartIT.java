@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class NodeRestartIT {
 
     @Test
-    void replacesAPrimaryThatOnlyAnEarlierProcessSawAlive() {
+    void replacesAPrimaryThatDiedBeforeTheNodeRestarted() {
         try (FailoverFixture fixture = FailoverFixture.start(
                 TestServers.failoverVersions().get(0),
                 builder -> builder.replicas(2),
@@ -25,7 +25,7 @@ class NodeRestartIT {
                     .until(() -> !fixture.recoveries().isEmpty());
             fixture.assertThatRecovery(fixture.awaitRecovery())
                     .isRecordedAs(fixture.primary().key(), "DeadMaster")
-                    .isFollowedByAll();
+                    .replicatesToAllReplicas();
         }
     }
 }

@@ -17,7 +17,7 @@ final class NumberedRows {
 
     static final String TABLE = "app.numbers";
 
-    private int written;
+    private int lastNumber;
 
     private NumberedRows() {}
 
@@ -32,8 +32,8 @@ final class NumberedRows {
     }
 
     /** Commits the next rows, in a session that first runs these statements. */
-    void write(SandboxServer primary, int count, String... setUp) {
-        List<String> statements = new ArrayList<>(List.of(setUp));
+    void write(SandboxServer primary, int count, String... sessionStatements) {
+        List<String> statements = new ArrayList<>(List.of(sessionStatements));
         for (int i = 0; i < count; i++) {
             statements.add(nextInsert());
         }
@@ -42,7 +42,7 @@ final class NumberedRows {
 
     /** The statement for the next row, which is expected on every server from now on. */
     String nextInsert() {
-        return "INSERT INTO " + TABLE + " VALUES (" + ++written + ")";
+        return "INSERT INTO " + TABLE + " VALUES (" + ++lastNumber + ")";
     }
 
     boolean areOn(SandboxServer server) {
@@ -71,6 +71,6 @@ final class NumberedRows {
     }
 
     private String expected() {
-        return IntStream.rangeClosed(1, written).mapToObj(Integer::toString).collect(Collectors.joining(","));
+        return IntStream.rangeClosed(1, lastNumber).mapToObj(Integer::toString).collect(Collectors.joining(","));
     }
 }

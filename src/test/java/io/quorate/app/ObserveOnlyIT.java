@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ObserveOnlyIT {
 
     /** Reads and session settings. Deliberately independent of the node's own filter. */
-    private static final String HARMLESS =
+    private static final String READ_ONLY_SQL =
             "(?is)\\s*(/\\*.*?\\*/)?\\s*(SELECT|SHOW|SET (SESSION (autocommit|TRANSACTION (ISOLATION LEVEL REPEATABLE READ, )?READ ONLY)|NAMES|autocommit|character_set_results|sql_mode))\\b(?:[^;']++|'[^']*+')*+;?\\s*";
 
     @TempDir
@@ -46,16 +46,16 @@ class ObserveOnlyIT {
 
     @Test
     void changesNothingUntilTheModeIsSwitchedOff() throws Exception {
-        observe(ServerDistribution.MYSQL_8_0);
+        assertObserveOnlyChangesNothing(ServerDistribution.MYSQL_8_0);
     }
 
     @Test
     @Tag("long")
     void changesNothingOnMariaDb() throws Exception {
-        observe(ServerDistribution.MARIADB_11_4);
+        assertObserveOnlyChangesNothing(ServerDistribution.MARIADB_11_4);
     }
 
-    private void observe(ServerDistribution distribution) throws Exception {
+    private void assertObserveOnlyChangesNothing(ServerDistribution distribution) throws Exception {
         HttpServer consul = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         consul.createContext("/", exchange -> {
             consulRequests.incrementAndGet();
@@ -63,7 +63,7 @@ class ObserveOnlyIT {
             exchange.close();
         });
         consul.start();
-        Path hook = folder.resolve("hook");
+        Path hookOutput = folder.resolve("hook");
         try (FailoverFixture fixture =
                 FailoverFixture.startWithSettingsFor(distribution, builder -> builder.replicas(2), servers -> {
                     servers.servers().forEach(this::startGeneralLog);
@@ -81,12 +81,12 @@ class ObserveOnlyIT {
                             "WriteProbeSeconds",
                             1,
                             "OnFailureDetectionProcesses",
-                            List.of("touch " + hook),
+                            List.of("touch " + hookOutput),
                             "ConsulAddress",
                             "127.0.0.1:" + consul.getAddress().getPort());
                 })) {
             try {
-                observeHealthyCluster(fixture);
+                assertChangesAreRefused(fixture);
                 fixture.primary().pause();
                 awaitAudit(fixture, "would-reconnect");
                 fixture.primary().kill();
@@ -94,21 +94,21 @@ class ObserveOnlyIT {
                 fixture.awaitProbeRounds(1);
                 fixture.assertNothingWasDone();
                 assertThat(fixture.detections()).isNotEmpty();
-                assertThat(hook).doesNotExist();
+                assertThat(hookOutput).doesNotExist();
                 assertThat(consulRequests).hasValue(0);
                 assertThat(fixture.node().readModel().state().keyValues().revision())
                         .isZero();
                 assertOnlyReads(fixture.servers().servers());
 
                 fixture.node().restart(Map.of("ObserveOnly", false));
-                SandboxServer successor = fixture.server(fixture.awaitSettled(fixture.awaitRecovery())
+                SandboxServer successor = fixture.server(fixture.awaitHooksFinished(fixture.awaitRecovery())
                         .successor()
                         .orElseThrow());
-                assertThat(statements(successor)).anyMatch(sql -> !sql.matches(HARMLESS));
+                assertThat(statements(successor)).anyMatch(sql -> !sql.matches(READ_ONLY_SQL));
                 waiting("the hook runs and keys are published")
-                        .until(() -> Files.exists(hook) && consulRequests.get() > 0);
+                        .until(() -> Files.exists(hookOutput) && consulRequests.get() > 0);
 
-                observeFencedPrimary(fixture);
+                assertFenceIsNotEnforced(fixture);
             } finally {
                 fixture.servers().servers().stream()
                         .filter(SandboxServer::isRunning)
@@ -122,12 +122,12 @@ class ObserveOnlyIT {
         }
     }
 
-    private void observeHealthyCluster(FailoverFixture fixture) {
-        Operator operator = fixture.operator();
+    private void assertChangesAreRefused(FailoverFixture fixture) {
+        OperatorClient operatorClient = fixture.operator();
         SandboxServer replica = fixture.server("replica1");
-        assertThat(operator.read("health").at("/Details/ObserveOnly").asBoolean())
+        assertThat(operatorClient.read("health").at("/Details/ObserveOnly").asBoolean())
                 .isTrue();
-        assertThat(operator.forecast("readiness", fixture.primary().key()).findValuesAsText("setBy"))
+        assertThat(operatorClient.forecast("readiness", fixture.primary().key()).findValuesAsText("setBy"))
                 .contains("ObserveOnly");
         for (String command : List.of(
                 "stop-replica/",
@@ -135,11 +135,12 @@ class ObserveOnlyIT {
                 "recover/",
                 "force-master-failover/",
                 "graceful-master-takeover-auto/")) {
-            assertThatThrownBy(() -> operator.command(command + path(replica))).hasMessageContaining("ObserveOnly");
+            assertThatThrownBy(() -> operatorClient.command(command + path(replica)))
+                    .hasMessageContaining("ObserveOnly");
         }
-        assertThatThrownBy(() -> operator.command("submit-masters-to-kv-stores"))
+        assertThatThrownBy(() -> operatorClient.command("submit-masters-to-kv-stores"))
                 .hasMessageContaining("ObserveOnly");
-        operator.command("force-master-failover/" + path(replica) + "?dryRun=true");
+        operatorClient.command("force-master-failover/" + path(replica) + "?dryRun=true");
 
         MySqlSettings settings = MySqlSettings.withAccount("quorate", Secret.of("quorate"))
                 .with(new MySqlSettings.Options(Duration.ZERO, -1, true, true));
@@ -154,18 +155,18 @@ class ObserveOnlyIT {
         replica.execute("SET GLOBAL read_only = 1");
     }
 
-    private void observeFencedPrimary(FailoverFixture fixture) {
-        SandboxServer old = fixture.primary();
+    private void assertFenceIsNotEnforced(FailoverFixture fixture) {
+        SandboxServer oldPrimary = fixture.primary();
         fixture.node().restart(Map.of("ObserveOnly", true));
-        assertThat(fixture.node().readModel().state().recoveries().servers().isFenced(old.key()))
+        assertThat(fixture.node().readModel().state().recoveries().servers().isFenced(oldPrimary.key()))
                 .isTrue();
-        old.start();
-        old.execute("SET GLOBAL read_only = 0");
+        oldPrimary.start();
+        oldPrimary.execute("SET GLOBAL read_only = 0");
         waiting("the fenced server is probed")
                 .ignoreExceptions()
-                .until(() -> fixture.member(old).isLastCheckValid());
+                .until(() -> fixture.member(oldPrimary).isLastCheckValid());
         fixture.awaitProbeRounds(2);
-        assertThat(ServerInspector.of(old).isReadOnly()).isFalse();
+        assertThat(ServerInspector.of(oldPrimary).isReadOnly()).isFalse();
     }
 
     private static String path(SandboxServer server) {
@@ -195,7 +196,7 @@ class ObserveOnlyIT {
         for (SandboxServer server : servers) {
             assertThat(statements(server))
                     .isNotEmpty()
-                    .filteredOn(sql -> !sql.matches(HARMLESS))
+                    .filteredOn(sql -> !sql.matches(READ_ONLY_SQL))
                     .as("changes on %s", server)
                     .isEmpty();
         }

@@ -16,20 +16,20 @@ class OlderPrimaryTakeoverIT {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_5_7,
                 builder -> builder.replica(ReplicaSpec.named("upgraded").of(ServerDistribution.MYSQL_8_0)))) {
-            SandboxServer old = fixture.primary();
-            SandboxServer next = fixture.server("upgraded");
-            String pair = "/127.0.0.1/" + old.port() + "/127.0.0.1/" + next.port();
+            SandboxServer oldPrimary = fixture.primary();
+            SandboxServer upgraded = fixture.server("upgraded");
+            String serverPath = "/127.0.0.1/" + oldPrimary.port() + "/127.0.0.1/" + upgraded.port();
 
-            JsonNode refused = fixture.operator().read("graceful-master-takeover-auto" + pair);
+            JsonNode refused = fixture.operator().read("graceful-master-takeover-auto" + serverPath);
             assertThat(refused.path("Code").asText()).isEqualTo("ERROR");
 
-            fixture.operator().command("graceful-master-takeover" + pair);
+            fixture.operator().command("graceful-master-takeover" + serverPath);
 
             assertThat(refused.path("Message").asText()).contains("LowerReplicaVersionAllowed");
             assertThat(fixture.awaitRecovery().result().orElseThrow().errors()).isEmpty();
-            assertThat(fixture.writable()).containsExactly(next);
-            assertThat(old.replication().source()).contains(next.key());
-            assertThat(old.replication().isRunning()).isFalse();
+            assertThat(fixture.writableServers()).containsExactly(upgraded);
+            assertThat(oldPrimary.replication().source()).contains(upgraded.key());
+            assertThat(oldPrimary.replication().isRunning()).isFalse();
         }
     }
 }

@@ -23,7 +23,7 @@ class OnlyReportedIT {
     private static final Map<String, ?> SETTINGS =
             Map.of("RecoverIntermediateMasterClusterFilters", List.of("*"), "InstancePollSeconds", 1);
 
-    private static final Map<String, ?> LAG_OF_A_SECOND = Map.of(
+    private static final Map<String, ?> ONE_SECOND_LAG_SETTINGS = Map.of(
             "RecoverIntermediateMasterClusterFilters",
             List.of("*"),
             "InstancePollSeconds",
@@ -45,7 +45,7 @@ class OnlyReportedIT {
             fixture.server("replica2").kill();
             fixture.awaitDiagnosis(primary, "AllMasterReplicasNotReplicatingOrDead", "");
             assertThat(fixture.recoveries()).isEmpty();
-            assertThat(fixture.writable()).containsExactly(primary);
+            assertThat(fixture.writableServers()).containsExactly(primary);
         }
     }
 
@@ -59,24 +59,24 @@ class OnlyReportedIT {
                         .replica(ReplicaSpec.named("low2").below("middle")),
                 SETTINGS)) {
             SandboxServer middle = fixture.server("middle");
-            List<SandboxServer> low = List.of(fixture.server("low1"), fixture.server("low2"));
+            List<SandboxServer> leafReplicas = List.of(fixture.server("low1"), fixture.server("low2"));
             fixture.stopReplicas(List.of(middle));
             fixture.awaitDiagnosis(fixture.primary(), "MasterSingleReplicaNotReplicating", "");
             middle.replication().start();
 
-            fixture.stopReplicas(low);
+            fixture.stopReplicas(leafReplicas);
             fixture.awaitDiagnosis(middle, "AllIntermediateMasterReplicasNotReplicating", "");
-            low.forEach(server -> server.replication().start());
-            fixture.awaitHealthy(middle, low.size());
+            leafReplicas.forEach(server -> server.replication().start());
+            fixture.awaitHealthy(middle, leafReplicas.size());
 
             middle.link().orElseThrow().stallAllBut("repl");
             fixture.awaitDiagnosis(middle, "UnreachableIntermediateMaster", "");
             fixture.awaitDiagnosis(fixture.primary(), "MasterSingleReplicaDead", "");
 
-            low.forEach(SandboxServer::kill);
+            leafReplicas.forEach(SandboxServer::kill);
             fixture.awaitDiagnosis(middle, "DeadIntermediateMasterAndReplicas", "");
             assertThat(fixture.recoveries()).isEmpty();
-            assertThat(fixture.writable()).containsExactly(fixture.primary());
+            assertThat(fixture.writableServers()).containsExactly(fixture.primary());
         }
     }
 
@@ -89,7 +89,7 @@ class OnlyReportedIT {
                 builder -> builder.primary(ServerSpec::behindLink)
                         .replica(ReplicaSpec.named("middle").behindLink())
                         .replica(ReplicaSpec.named("low").below("middle")),
-                LAG_OF_A_SECOND)) {
+                ONE_SECOND_LAG_SETTINGS)) {
             SandboxServer primary = fixture.primary();
             SandboxServer middle = fixture.server("middle");
             SandboxServer low = fixture.server("low");
@@ -103,7 +103,7 @@ class OnlyReportedIT {
             middle.kill();
             fixture.awaitDiagnosis(middle, "DeadIntermediateMasterWithSingleReplica", "");
             assertThat(fixture.recoveries()).isEmpty();
-            assertThat(fixture.writable()).containsExactly(primary);
+            assertThat(fixture.writableServers()).containsExactly(primary);
             assertThat(low.replication().source()).contains(middle.key());
         }
     }
@@ -114,8 +114,8 @@ class OnlyReportedIT {
                 .until(() -> replica.queryOne(
                                 "SELECT table_name FROM information_schema.tables WHERE table_schema = 'app'")
                         .isPresent());
-        try (Connection backup = replica.connect();
-                Statement lock = backup.createStatement()) {
+        try (Connection lockHolder = replica.connect();
+                Statement lock = lockHolder.createStatement()) {
             lock.execute("LOCK TABLES " + WriteLoad.TABLE + " READ");
             source.link().orElseThrow().stallAllBut("repl");
             fixture.awaitDiagnosis(source, code, "");
@@ -132,9 +132,9 @@ class OnlyReportedIT {
                 SETTINGS)) {
             SandboxServer primary = fixture.primary();
             try (Connection administrator = primary.connect();
-                    Statement setting = administrator.createStatement()) {
+                    Statement statement = administrator.createStatement()) {
                 // The load, the administrator and two replicas already exceed the limit.
-                setting.execute("SET GLOBAL max_connections = 1");
+                statement.execute("SET GLOBAL max_connections = 1");
                 // The node's account may finish a login that the server accepted under the old limit, so the link
                 // must keep rejecting that account. Error 1040 is sent before the login, so it still reaches the node.
                 primary.link().orElseThrow().reject("quorate");
@@ -143,7 +143,7 @@ class OnlyReportedIT {
                 FailoverFixture.waiting("a TooManyConnections detection is recorded")
                         .until(() -> fixture.detections().stream()
                                 .anyMatch(d -> d.failure().analysis().equals("TooManyConnections")));
-                setting.execute("SET GLOBAL max_connections = 150");
+                statement.execute("SET GLOBAL max_connections = 150");
             }
             fixture.awaitHealthy(primary, 2);
             fixture.assertNothingWasDone();
@@ -166,7 +166,7 @@ class OnlyReportedIT {
             fixture.stopReplicas(fixture.servers().replicas());
             fixture.awaitDiagnosis(primary, "AllCoMasterReplicasNotReplicating", "");
             assertThat(fixture.recoveries()).isEmpty();
-            assertThat(fixture.writable()).containsExactly(primary);
+            assertThat(fixture.writableServers()).containsExactly(primary);
         }
     }
 

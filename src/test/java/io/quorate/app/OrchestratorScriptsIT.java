@@ -33,8 +33,8 @@ class OrchestratorScriptsIT {
                             "Replication SQL thread is running on " + replica,
                             "reattach-replica",
                             "instance does not seem to be detached: " + replica)
-                    .forEach((route, phrase) -> assertThat(fixture.expectRefusal(route + "/%s", "replica1"))
-                            .startsWith(phrase));
+                    .forEach((route, expectedPrefix) -> assertThat(fixture.expectRefusal(route + "/%s", "replica1"))
+                            .startsWith(expectedPrefix));
 
             fixture.command("begin-maintenance/%s/ann/checks", "replica1");
             fixture.command("stop-replica/%s", "replica1");

@@ -32,40 +32,43 @@ class PlannedTakeoverIT {
     void aTakeoverPausesWritesBrieflyAndLosesNoRow(ServerDistribution distribution) {
         try (FailoverFixture fixture =
                 FailoverFixture.start(distribution, builder -> builder.replicas(3), CREDENTIALS_QUERY)) {
-            SandboxServer old = fixture.primary();
-            SandboxServer next = fixture.server("replica2");
+            SandboxServer oldPrimary = fixture.primary();
+            SandboxServer target = fixture.server("replica2");
             try (RetryingWriter writer = prepareAndStartWriter(fixture)) {
-                JsonNode answer =
-                        fixture.operator().command("graceful-master-takeover-auto/" + path(old) + "/" + path(next));
+                JsonNode response = fixture.operator()
+                        .command("graceful-master-takeover-auto/" + path(oldPrimary) + "/" + path(target));
                 Duration outage = writer.takeLongestGap();
                 awaitRows(writer, 100);
                 writer.stop();
 
-                assertThat(answer.path("Details")
+                assertThat(response.path("Details")
                                 .path("SuccessorKey")
                                 .path("Port")
                                 .asInt())
-                        .isEqualTo(next.port());
-                assertThat(answer.path("Message").asText()).doesNotContain("but:");
-                assertThat(outage).as("%s", fixture.steps(latest(fixture))).isLessThan(Duration.ofSeconds(20));
-                assertThat(fixture.writable()).containsExactly(next);
-                for (SandboxServer replica : List.of(old, fixture.server("replica1"), fixture.server("replica3"))) {
+                        .isEqualTo(target.port());
+                assertThat(response.path("Message").asText()).doesNotContain("but:");
+                assertThat(outage)
+                        .as("%s", fixture.steps(latestRecovery(fixture)))
+                        .isLessThan(Duration.ofSeconds(20));
+                assertThat(fixture.writableServers()).containsExactly(target);
+                for (SandboxServer replica :
+                        List.of(oldPrimary, fixture.server("replica1"), fixture.server("replica3"))) {
                     assertThat(replica.replication().source())
                             .as("source of " + replica)
-                            .contains(next.key());
-                    SandboxTopology.awaitCaughtUp(replica, next, TIMEOUT);
+                            .contains(target.key());
+                    SandboxTopology.awaitCaughtUp(replica, target, TIMEOUT);
                     assertThat(writer.missingOn(replica))
                             .as("rows missing on " + replica)
                             .isEmpty();
                 }
-                assertThat(next.replication().source()).isEmpty();
-                assertThat(writer.missingOn(next)).isEmpty();
-                RecoveryRecord record = latest(fixture);
+                assertThat(target.replication().source()).isEmpty();
+                assertThat(writer.missingOn(target)).isEmpty();
+                RecoveryRecord record = latestRecovery(fixture);
                 assertThat(record.kind()).isEqualTo(RecoveryKind.TAKEOVER);
-                assertThat(record.successor()).contains(next.key());
+                assertThat(record.successor()).contains(target.key());
                 assertThat(fixture.detections()).isEmpty();
             }
-            fixture.awaitHealthy(next, 3);
+            fixture.awaitHealthy(target, 3);
         }
     }
 
@@ -74,21 +77,21 @@ class PlannedTakeoverIT {
     void aSecondTakeoverReturnsTheRoleWithoutLosingRows(ServerDistribution distribution) {
         try (FailoverFixture fixture =
                 FailoverFixture.start(distribution, builder -> builder.replicas(1), CREDENTIALS_QUERY)) {
-            SandboxServer first = fixture.primary();
-            SandboxServer second = fixture.server("replica1");
+            SandboxServer originalPrimary = fixture.primary();
+            SandboxServer replica = fixture.server("replica1");
             try (RetryingWriter writer = prepareAndStartWriter(fixture)) {
-                fixture.operator().command("graceful-master-takeover-auto/" + path(first));
-                fixture.awaitHealthy(second, 1);
+                fixture.operator().command("graceful-master-takeover-auto/" + path(originalPrimary));
+                fixture.awaitHealthy(replica, 1);
                 awaitRows(writer, 50);
-                fixture.operator().command("graceful-master-takeover-auto/" + path(second));
-                fixture.awaitHealthy(first, 1);
+                fixture.operator().command("graceful-master-takeover-auto/" + path(replica));
+                fixture.awaitHealthy(originalPrimary, 1);
                 awaitRows(writer, 50);
                 writer.stop();
-                assertThat(fixture.writable()).containsExactly(first);
-                assertThat(second.replication().isRunning()).isTrue();
-                assertThat(writer.missingOn(first)).isEmpty();
-                SandboxTopology.awaitCaughtUp(second, first, TIMEOUT);
-                assertThat(writer.missingOn(second)).isEmpty();
+                assertThat(fixture.writableServers()).containsExactly(originalPrimary);
+                assertThat(replica.replication().isRunning()).isTrue();
+                assertThat(writer.missingOn(originalPrimary)).isEmpty();
+                SandboxTopology.awaitCaughtUp(replica, originalPrimary, TIMEOUT);
+                assertThat(writer.missingOn(replica)).isEmpty();
             }
         }
     }
@@ -98,14 +101,14 @@ class PlannedTakeoverIT {
     void aNonAutoTakeoverPromotesTheOnlyReplicaAndLeavesTheOldPrimaryStopped() {
         try (FailoverFixture fixture =
                 FailoverFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(1))) {
-            SandboxServer old = fixture.primary();
-            SandboxServer next = fixture.server("replica1");
-            fixture.operator().command("graceful-master-takeover/" + path(old));
-            assertThat(fixture.writable()).containsExactly(next);
-            assertThat(old.replication().source()).contains(next.key());
-            assertThat(old.replication().isRunning()).isFalse();
-            old.replication().start();
-            SandboxTopology.awaitCaughtUp(old, next, TIMEOUT);
+            SandboxServer oldPrimary = fixture.primary();
+            SandboxServer target = fixture.server("replica1");
+            fixture.operator().command("graceful-master-takeover/" + path(oldPrimary));
+            assertThat(fixture.writableServers()).containsExactly(target);
+            assertThat(oldPrimary.replication().source()).contains(target.key());
+            assertThat(oldPrimary.replication().isRunning()).isFalse();
+            oldPrimary.replication().start();
+            SandboxTopology.awaitCaughtUp(oldPrimary, target, TIMEOUT);
         }
     }
 
@@ -113,24 +116,24 @@ class PlannedTakeoverIT {
     void withoutGtidTheOldPrimaryReplicatesFromTheRightCoordinates() {
         try (FailoverFixture fixture =
                 FailoverFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(1))) {
-            prepare(fixture);
-            WithoutGtid.convert(fixture.servers());
-            SandboxServer old = fixture.primary();
-            SandboxServer next = fixture.server("replica1");
+            prepareWriter(fixture);
+            FilePositionReplication.convert(fixture.servers());
+            SandboxServer oldPrimary = fixture.primary();
+            SandboxServer target = fixture.server("replica1");
             fixture.awaitView(
                     "the node sees the replica replicate by file and position",
-                    cluster -> cluster.member(next.key())
+                    cluster -> cluster.member(target.key())
                             .flatMap(m -> m.instance())
                             .filter(i -> !i.usesOracleGtid() && i.isReplicating())
                             .isPresent());
             try (RetryingWriter writer = startWriter(fixture)) {
-                fixture.operator().command("graceful-master-takeover-auto/" + path(old));
+                fixture.operator().command("graceful-master-takeover-auto/" + path(oldPrimary));
                 awaitRows(writer, 100);
                 writer.stop();
-                assertThat(fixture.writable()).containsExactly(next);
-                assertThat(writer.missingOn(next)).isEmpty();
+                assertThat(fixture.writableServers()).containsExactly(target);
+                assertThat(writer.missingOn(target)).isEmpty();
                 FailoverFixture.waiting("the old primary has all rows")
-                        .until(() -> writer.missingOn(old).isEmpty());
+                        .until(() -> writer.missingOn(oldPrimary).isEmpty());
             }
         }
     }
@@ -149,26 +152,26 @@ class PlannedTakeoverIT {
                 Map.of("GracefulTakeoverWindowMilliseconds", 3000))) {
             SandboxServer primary = fixture.primary();
             try (RetryingWriter writer = prepareAndStartWriter(fixture)) {
-                CompletableFuture<Void> slow = new CompletableFuture<>();
+                CompletableFuture<Void> slowInsert = new CompletableFuture<>();
                 CountDownLatch started = new CountDownLatch(1);
-                Thread statement = new Thread(() -> runSlowInsert(primary, started, slow), "slow-statement");
-                statement.start();
+                Thread insertThread = new Thread(() -> runSlowInsert(primary, started, slowInsert), "slow-statement");
+                insertThread.start();
                 started.await();
                 FailoverFixture.waiting("the slow insert is running").until(() -> isSlowInsertRunning(primary));
 
-                JsonNode answer = fixture.operator()
+                JsonNode response = fixture.operator()
                         .read("graceful-master-takeover-auto/" + path(primary) + "/"
                                 + path(fixture.server("replica1")));
 
-                assertThat(answer.path("Code").asText()).isEqualTo("ERROR");
-                assertThat(answer.path("Message").asText())
+                assertThat(response.path("Code").asText()).isEqualTo("ERROR");
+                assertThat(response.path("Message").asText())
                         .contains("the takeover was rolled back")
                         .contains("is writable again");
-                assertThat(fixture.writable()).containsExactly(primary);
-                slow.get();
+                assertThat(fixture.writableServers()).containsExactly(primary);
+                slowInsert.get();
                 fixture.awaitRows(50);
                 awaitRows(writer, 50);
-                assertThat(fixture.writable()).containsExactly(primary);
+                assertThat(fixture.writableServers()).containsExactly(primary);
                 fixture.assertReplicasUntouched();
                 writer.stop();
                 assertThat(writer.missingOn(primary)).isEmpty();
@@ -204,9 +207,9 @@ class PlannedTakeoverIT {
                 ServerDistribution.MARIADB_11_4, builder -> builder.replicas(1), CREDENTIALS_QUERY)) {
             SandboxServer primary = fixture.primary();
             fixture.awaitRows(10);
-            JsonNode answer = fixture.operator().read("graceful-master-takeover-auto/" + path(primary));
-            assertThat(answer.path("Message").asText()).contains("exempt from read_only", "is writable again");
-            assertThat(fixture.writable()).containsExactly(primary);
+            JsonNode response = fixture.operator().read("graceful-master-takeover-auto/" + path(primary));
+            assertThat(response.path("Message").asText()).contains("exempt from read_only", "is writable again");
+            assertThat(fixture.writableServers()).containsExactly(primary);
             fixture.awaitRows(10);
             fixture.assertReplicasUntouched();
         }
@@ -225,13 +228,13 @@ class PlannedTakeoverIT {
                     Connection connection = target.connect();
                     Statement lock = connection.createStatement()) {
                 lock.execute("LOCK TABLES " + RetryingWriter.TABLE + " READ");
-                long before = writer.refusals();
-                JsonNode answer =
+                long refusalsBefore = writer.refusals();
+                JsonNode response =
                         fixture.operator().read("graceful-master-takeover-auto/" + path(primary) + "/" + path(target));
-                assertThat(writer.refusals()).isEqualTo(before);
+                assertThat(writer.refusals()).isEqualTo(refusalsBefore);
                 lock.execute("UNLOCK TABLES");
-                assertThat(answer.path("Message").asText()).containsAnyOf("writes were not stopped", "lags by");
-                assertThat(fixture.writable()).containsExactly(primary);
+                assertThat(response.path("Message").asText()).containsAnyOf("writes were not stopped", "lags by");
+                assertThat(fixture.writableServers()).containsExactly(primary);
                 fixture.assertReplicasUntouched();
             }
         }
@@ -248,9 +251,9 @@ class PlannedTakeoverIT {
             try (Connection connection = primary.connect();
                     Statement lock = connection.createStatement()) {
                 lock.execute("LOCK TABLES " + WriteLoad.TABLE + " WRITE");
-                JsonNode answer = fixture.operator().read("graceful-master-takeover-auto/" + path(primary));
+                JsonNode response = fixture.operator().read("graceful-master-takeover-auto/" + path(primary));
                 lock.execute("UNLOCK TABLES");
-                assertThat(answer.path("Message").asText()).contains("holds table locks", "kill-query/");
+                assertThat(response.path("Message").asText()).contains("holds table locks", "kill-query/");
             }
             fixture.assertNothingWasDone();
         }
@@ -270,14 +273,14 @@ class PlannedTakeoverIT {
             try (Connection connection = primary.connect();
                     Statement lock = connection.createStatement()) {
                 lock.execute("LOCK TABLES " + WriteLoad.TABLE + " WRITE");
-                JsonNode answer = fixture.operator()
+                JsonNode response = fixture.operator()
                         .read("graceful-master-takeover-auto/" + path(primary) + "/"
                                 + path(fixture.server("replica1")));
                 lock.execute("UNLOCK TABLES");
-                assertThat(answer.path("Message").asText())
+                assertThat(response.path("Message").asText())
                         .containsAnyOf("holds table locks", "Lock wait timeout exceeded");
             }
-            assertThat(fixture.writable()).containsExactly(primary);
+            assertThat(fixture.writableServers()).containsExactly(primary);
             fixture.awaitRows(50);
             fixture.assertReplicasUntouched();
         }
@@ -290,22 +293,23 @@ class PlannedTakeoverIT {
                 builder -> builder.replicas(2),
                 Map.of("PreGracefulTakeoverProcesses", List.of("echo not on fridays; exit 4")))) {
             SandboxServer primary = fixture.primary();
-            JsonNode answer = fixture.operator()
+            JsonNode response = fixture.operator()
                     .read("graceful-master-takeover-auto/" + path(primary) + "/" + path(fixture.server("replica1")));
-            assertThat(answer.path("Message").asText())
+            assertThat(response.path("Message").asText())
                     .contains("vetoed by PreGracefulTakeoverProcesses", "not on fridays");
-            assertThat(fixture.writable()).containsExactly(primary);
+            assertThat(fixture.writableServers()).containsExactly(primary);
             fixture.assertReplicasUntouched();
-            assertThat(latest(fixture).result().orElseThrow().participants()).isEmpty();
+            assertThat(latestRecovery(fixture).result().orElseThrow().participants())
+                    .isEmpty();
         }
     }
 
     @Test
     void refusesATargetThatIsNotADirectReplica() {
-        try (FailoverFixture fixture = FailoverFixture.chain(ServerDistribution.MYSQL_8_0)) {
-            JsonNode answer = fixture.operator()
+        try (FailoverFixture fixture = FailoverFixture.startThreeLevels(ServerDistribution.MYSQL_8_0)) {
+            JsonNode response = fixture.operator()
                     .read("graceful-master-takeover/" + path(fixture.primary()) + "/" + path(fixture.server("low")));
-            assertThat(answer.path("Message").asText()).contains("must be directly replicating from the master");
+            assertThat(response.path("Message").asText()).contains("must be directly replicating from the master");
             assertThat(fixture.recoveries()).isEmpty();
         }
     }
@@ -329,29 +333,29 @@ class PlannedTakeoverIT {
             assertThat(failover.path("Operation").asText()).contains("would promote");
             fixture.assertNothingWasDone();
 
-            String plan = "?planId=" + takeover.path("PlanId").asText();
+            String planIdQuery = "?planId=" + takeover.path("PlanId").asText();
             assertThat(fixture.operator()
                             .read("graceful-master-takeover-auto/" + path(primary) + "?planId=0123456789abcdef")
                             .path("Message")
                             .asText())
                     .contains("the cluster has changed since that plan was shown");
-            fixture.operator().command("graceful-master-takeover-auto/" + path(primary) + plan);
-            assertThat(fixture.writable()).hasSize(1).doesNotContain(primary);
+            fixture.operator().command("graceful-master-takeover-auto/" + path(primary) + planIdQuery);
+            assertThat(fixture.writableServers()).hasSize(1).doesNotContain(primary);
         }
     }
 
     @EachVersion
     void aForcedTakeoverReplacesARunningPrimaryAndSetsItReadOnly(ServerDistribution distribution) {
         try (FailoverFixture fixture = FailoverFixture.start(distribution, builder -> builder.replicas(2))) {
-            SandboxServer old = fixture.primary();
-            SandboxServer next = fixture.server("replica2");
+            SandboxServer oldPrimary = fixture.primary();
+            SandboxServer target = fixture.server("replica2");
             try (RetryingWriter writer = prepareAndStartWriter(fixture)) {
-                fixture.operator().command("force-master-takeover/" + path(old) + "/" + path(next));
+                fixture.operator().command("force-master-takeover/" + path(oldPrimary) + "/" + path(target));
                 awaitRows(writer, 50);
                 writer.stop();
-                assertThat(fixture.writable()).containsExactly(next);
-                assertThat(writer.missingOn(next)).isEmpty();
-                assertThat(fixture.server("replica1").replication().source()).contains(next.key());
+                assertThat(fixture.writableServers()).containsExactly(target);
+                assertThat(writer.missingOn(target)).isEmpty();
+                assertThat(fixture.server("replica1").replication().source()).contains(target.key());
             }
         }
     }
@@ -359,11 +363,11 @@ class PlannedTakeoverIT {
     // ---- helpers
 
     private static RetryingWriter prepareAndStartWriter(FailoverFixture fixture) {
-        prepare(fixture);
+        prepareWriter(fixture);
         return startWriter(fixture);
     }
 
-    private static void prepare(FailoverFixture fixture) {
+    private static void prepareWriter(FailoverFixture fixture) {
         if (fixture.primary().distribution().isMariaDb()) {
             // On MariaDB, the write load's account bypasses read_only.
             fixture.awaitRows(1);
@@ -383,13 +387,14 @@ class PlannedTakeoverIT {
     }
 
     private static void awaitRows(RetryingWriter writer, int count) {
-        long target = writer.rows() + count;
-        FailoverFixture.waiting("the writer writes " + count + " rows").until(() -> writer.rows() >= target);
+        long target = writer.acknowledgedCount() + count;
+        FailoverFixture.waiting("the writer writes " + count + " rows")
+                .until(() -> writer.acknowledgedCount() >= target);
     }
 
-    private static RecoveryRecord latest(FailoverFixture fixture) {
-        List<RecoveryRecord> all = fixture.recoveries();
-        return all.get(all.size() - 1);
+    private static RecoveryRecord latestRecovery(FailoverFixture fixture) {
+        List<RecoveryRecord> recoveries = fixture.recoveries();
+        return recoveries.get(recoveries.size() - 1);
     }
 
     private static String path(SandboxServer server) {

@@ -24,29 +24,29 @@ class PrimaryRoleIT {
     private static final String PASSWORD = "'a\\\\b''{c}\\\\'";
 
     @EachVersion
-    void aNamedChannelMovesWithItsOptionsAndAnAwkwardPassword(ServerDistribution version) {
+    void aTakeoverKeepsANamedChannelItsOptionsAndAPasswordThatNeedsEscaping(ServerDistribution version) {
         boolean isMariaDb = version.isMariaDb();
         Map<String, ?> settings =
                 isMariaDb ? Map.of("ReplicationCredentialsQuery", "SELECT 'odd', " + PASSWORD) : Map.of();
         try (FailoverFixture fixture = startIdle(version, 1, settings)) {
-            SandboxServer old = fixture.primary();
-            SandboxServer next = fixture.server("replica1");
-            old.execute(
+            SandboxServer oldPrimary = fixture.primary();
+            SandboxServer target = fixture.server("replica1");
+            oldPrimary.execute(
                     "CREATE USER odd IDENTIFIED BY " + PASSWORD + (isMariaDb ? "" : " REQUIRE X509"),
                     "GRANT REPLICATION SLAVE ON *.* TO odd");
-            SandboxTopology.awaitCaughtUp(next, old, TIMEOUT);
-            next.replication().stop();
-            next.replication().reset();
-            String options = "SOURCE_HOST = '127.0.0.1', SOURCE_PORT = " + old.port()
+            SandboxTopology.awaitCaughtUp(target, oldPrimary, TIMEOUT);
+            target.replication().stop();
+            target.replication().reset();
+            String options = "SOURCE_HOST = '127.0.0.1', SOURCE_PORT = " + oldPrimary.port()
                     + ", SOURCE_USER = 'odd', SOURCE_PASSWORD = " + PASSWORD
                     + ", SOURCE_CONNECT_RETRY = 7, SOURCE_HEARTBEAT_PERIOD = 3";
             if (isMariaDb) {
-                next.execute(
+                target.execute(
                         "CHANGE MASTER 'shop' TO " + options.replace("SOURCE_", "MASTER_")
                                 + ", MASTER_USE_GTID = slave_pos, MASTER_SSL = 0",
                         "START SLAVE 'shop'");
             } else {
-                next.execute(
+                target.execute(
                         "CHANGE REPLICATION SOURCE TO " + options + ", SOURCE_AUTO_POSITION = 1, SOURCE_SSL = 1,"
                                 + " SOURCE_SSL_CERT = 'client-cert.pem', SOURCE_SSL_KEY = 'client-key.pem', SOURCE_TLS_VERSION = 'TLSv1.2',"
                                 + " SOURCE_COMPRESSION_ALGORITHMS = 'zstd' FOR CHANNEL 'shop'",
@@ -54,7 +54,7 @@ class PrimaryRoleIT {
             }
             fixture.awaitView(
                     "the named channel runs",
-                    view -> view.member(next.key())
+                    view -> view.member(target.key())
                             .flatMap(Member::instance)
                             .flatMap(Instance::channel)
                             .filter(channel -> channel.name().equals("shop") && channel.isReplicating())
@@ -62,14 +62,14 @@ class PrimaryRoleIT {
 
             takeOverCleanly(fixture);
 
-            next.execute("CREATE TABLE app.later (id INT)");
-            SandboxTopology.awaitCaughtUp(old, next, TIMEOUT);
+            target.execute("CREATE TABLE app.later (id INT)");
+            SandboxTopology.awaitCaughtUp(oldPrimary, target, TIMEOUT);
             if (isMariaDb) {
-                assertThat(old.queryColumn("SHOW SLAVE 'shop' STATUS", "Connect_Retry"))
+                assertThat(oldPrimary.queryColumn("SHOW SLAVE 'shop' STATUS", "Connect_Retry"))
                         .contains("7");
-                old.execute("STOP SLAVE 'shop'", "RESET SLAVE 'shop' ALL");
+                oldPrimary.execute("STOP SLAVE 'shop'", "RESET SLAVE 'shop' ALL");
             } else {
-                assertThat(old.queryOne(
+                assertThat(oldPrimary.queryOne(
                                 "SELECT CONCAT_WS(' ', channel_name, connection_retry_interval, heartbeat_interval, tls_version, compression_algorithm)"
                                         + " FROM performance_schema.replication_connection_configuration"))
                         .contains("shop 7 3.000 TLSv1.2 zstd");
@@ -78,12 +78,12 @@ class PrimaryRoleIT {
     }
 
     @Test
-    void anAccountThatTheTargetHasNotCachedConnectsAndSemiSyncMoves() {
+    void aTakeoverMovesSemiSyncEvenIfTheTargetHasNotCachedThePassword() {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_8_4,
                 builder -> builder.replicas(2).with("plugin-load-add=semisync_source.so;semisync_replica.so"))) {
-            SandboxServer old = fixture.primary();
-            SandboxServer next = fixture.server("replica1");
+            SandboxServer oldPrimary = fixture.primary();
+            SandboxServer target = fixture.server("replica1");
             for (SandboxServer replica : fixture.servers().replicas()) {
                 replica.execute(
                         "SET GLOBAL rpl_semi_sync_replica_enabled = 1",
@@ -92,25 +92,25 @@ class PrimaryRoleIT {
                         "START REPLICA");
                 SandboxTopology.awaitReplicating(replica, TIMEOUT);
             }
-            next.execute("FLUSH LOCAL PRIVILEGES");
-            old.execute(
+            target.execute("FLUSH LOCAL PRIVILEGES");
+            oldPrimary.execute(
                     "SET GLOBAL rpl_semi_sync_source_timeout = 3600000", "SET GLOBAL rpl_semi_sync_source_enabled = 1");
             fixture.awaitRows(20);
 
             takeOverCleanly(fixture);
 
-            fixture.awaitHealthy(next, 2);
-            assertThat(next.queryOne(
+            fixture.awaitHealthy(target, 2);
+            assertThat(target.queryOne(
                             "SELECT CONCAT_WS(' ', @@rpl_semi_sync_source_enabled, @@rpl_semi_sync_source_timeout)"))
                     .contains("1 3600000");
-            assertThat(old.queryOne(
+            assertThat(oldPrimary.queryOne(
                             "SELECT CONCAT_WS(' ', @@rpl_semi_sync_source_enabled, @@rpl_semi_sync_replica_enabled)"))
                     .contains("0 1");
         }
     }
 
     @Test
-    void unusableCredentialsAreRefusedFirstAndABrokenServerIsAnError(@TempDir Path folder) {
+    void badCredentialsRefuseATakeoverOrReportAnErrorIfTheyBreakMidway(@TempDir Path folder) {
         HookGate gate = new HookGate(folder);
         try (FailoverFixture fixture = startIdle(
                 ServerDistribution.MYSQL_8_0,
@@ -120,46 +120,49 @@ class PrimaryRoleIT {
                         "SELECT 'repl', secret FROM meta.account",
                         "PreGracefulTakeoverProcesses",
                         List.of(gate.command())))) {
-            SandboxServer old = fixture.primary();
-            SandboxServer next = fixture.server("replica1");
+            SandboxServer oldPrimary = fixture.primary();
+            SandboxServer target = fixture.server("replica1");
             assertThat(takeOver(fixture).path("Code").asText())
                     .as("the query fails")
                     .isEqualTo("ERROR");
-            old.execute(
+            oldPrimary.execute(
                     "CREATE DATABASE IF NOT EXISTS meta",
                     "CREATE TABLE meta.account (secret TEXT)",
                     "GRANT SELECT ON meta.account TO quorate",
                     "INSERT INTO meta.account VALUES (REPEAT('hunter2', 9))");
-            SandboxTopology.awaitCaughtUp(next, old, TIMEOUT);
+            SandboxTopology.awaitCaughtUp(target, oldPrimary, TIMEOUT);
             assertThat(takeOver(fixture).toString())
                     .as("the password is too long")
                     .contains("ERROR")
                     .doesNotContain("hunter2");
             fixture.assertNothingWasDone();
 
-            old.execute("UPDATE meta.account SET secret = 'wrong'");
-            SandboxTopology.awaitCaughtUp(next, old, TIMEOUT);
+            oldPrimary.execute("UPDATE meta.account SET secret = 'wrong'");
+            SandboxTopology.awaitCaughtUp(target, oldPrimary, TIMEOUT);
             assertThat(takeOver(fixture).toString())
                     .as("the trial connection fails")
                     .contains("ERROR", "1045");
             fixture.assertNothingWasDone();
 
-            old.execute("UPDATE meta.account SET secret = 'repl'");
+            oldPrimary.execute("UPDATE meta.account SET secret = 'repl'");
             CompletableFuture<JsonNode> takeover = CompletableFuture.supplyAsync(() -> {
-                SandboxTopology.awaitCaughtUp(next, old, TIMEOUT);
+                SandboxTopology.awaitCaughtUp(target, oldPrimary, TIMEOUT);
                 return takeOver(fixture);
             });
             gate.awaitStarted();
-            old.execute("UPDATE meta.account SET secret = 'changed after pre-flight'");
-            SandboxTopology.awaitCaughtUp(next, old, TIMEOUT);
+            oldPrimary.execute("UPDATE meta.account SET secret = 'changed after pre-flight'");
+            SandboxTopology.awaitCaughtUp(target, oldPrimary, TIMEOUT);
             gate.open();
-            JsonNode answer = takeover.join();
+            JsonNode response = takeover.join();
 
-            assertThat(answer.path("Code").asText()).isEqualTo("ERROR");
-            assertThat(answer.path("Details").path("SuccessorKey").path("Port").asInt())
-                    .as(answer.path("Message").asText())
-                    .isEqualTo(next.port());
-            assertThat(fixture.writable()).containsExactly(next);
+            assertThat(response.path("Code").asText()).isEqualTo("ERROR");
+            assertThat(response.path("Details")
+                            .path("SuccessorKey")
+                            .path("Port")
+                            .asInt())
+                    .as(response.path("Message").asText())
+                    .isEqualTo(target.port());
+            assertThat(fixture.writableServers()).containsExactly(target);
         }
     }
 
@@ -167,14 +170,14 @@ class PrimaryRoleIT {
     void enabledEventsFollowTakeoverFailoverAndRejoin(ServerDistribution version) {
         try (FailoverFixture fixture =
                 startIdle(version, 2, Map.of("ReplicationCredentialsQuery", "SELECT 'repl', 'repl'"))) {
-            SandboxServer first = fixture.primary();
-            SandboxServer second = fixture.server("replica1");
+            SandboxServer firstPrimary = fixture.primary();
+            SandboxServer secondPrimary = fixture.server("replica1");
             // MariaDB does not let the documented account start the scheduler.
             fixture.servers()
                     .replicas()
                     .forEach(replica ->
                             replica.execute("SET GLOBAL event_scheduler = " + (version.isMariaDb() ? "ON" : "OFF")));
-            first.execute(
+            firstPrimary.execute(
                     "SET GLOBAL event_scheduler = ON",
                     "CREATE TABLE app.ticks (server BIGINT)",
                     "CREATE USER jobs",
@@ -184,40 +187,40 @@ class PrimaryRoleIT {
                             + " WHERE NOT EXISTS (SELECT 1 FROM app.ticks WHERE server = @@server_id)",
                     "CREATE EVENT app.retired ON SCHEDULE EVERY 1 SECOND DISABLE DO DELETE FROM app.ticks",
                     "SET sql_mode = DEFAULT");
-            awaitTick(first);
-            String events = enabledEvents(first);
+            awaitEventRun(firstPrimary);
+            String events = enabledEvents(firstPrimary);
             fixture.servers().awaitCaughtUp(TIMEOUT);
 
             takeOverCleanly(fixture);
 
-            assertThat(enabledEvents(second)).isEqualTo(events);
-            assertThat(enabledEvents(first)).isEmpty();
-            awaitTick(second);
-            SandboxServer third = fixture.server("replica2");
-            SandboxTopology.awaitCaughtUp(third, second, TIMEOUT);
+            assertThat(enabledEvents(secondPrimary)).isEqualTo(events);
+            assertThat(enabledEvents(firstPrimary)).isEmpty();
+            awaitEventRun(secondPrimary);
+            SandboxServer thirdPrimary = fixture.server("replica2");
+            SandboxTopology.awaitCaughtUp(thirdPrimary, secondPrimary, TIMEOUT);
             fixture.setPromotionRule("replica2", PromotionRule.PREFER);
-            fixture.awaitHealthy(second, 2);
+            fixture.awaitHealthy(secondPrimary, 2);
             fixture.awaitProbeRounds(2);
 
-            second.kill();
+            secondPrimary.kill();
 
-            assertThat(fixture.awaitRecovery(2).successor()).contains(third.key());
-            awaitTick(third);
-            assertThat(enabledEvents(third)).isEqualTo(events);
+            assertThat(fixture.awaitRecovery(2).successor()).contains(thirdPrimary.key());
+            awaitEventRun(thirdPrimary);
+            assertThat(enabledEvents(thirdPrimary)).isEqualTo(events);
 
-            second.start();
+            secondPrimary.start();
             FailoverFixture.waiting("the old primary is fenced")
-                    .until(() ->
-                            second.isSeenReadOnly() && fixture.member(second).isLastCheckValid());
-            fixture.operator().command("rejoin/" + path(second));
+                    .until(() -> secondPrimary.isSeenReadOnly()
+                            && fixture.member(secondPrimary).isLastCheckValid());
+            fixture.operator().command("rejoin/" + path(secondPrimary));
 
-            assertThat(enabledEvents(second)).isEmpty();
-            assertThat(fixture.writable()).containsExactly(third);
-            assertThat(second.replication().source()).contains(third.key());
+            assertThat(enabledEvents(secondPrimary)).isEmpty();
+            assertThat(fixture.writableServers()).containsExactly(thirdPrimary);
+            assertThat(secondPrimary.replication().source()).contains(thirdPrimary.key());
         }
     }
 
-    private static void awaitTick(SandboxServer server) {
+    private static void awaitEventRun(SandboxServer server) {
         FailoverFixture.waiting("the event runs on " + server)
                 .until(() -> server.queryOne("SELECT 1 FROM app.ticks WHERE server = @@server_id")
                         .isPresent());
@@ -243,9 +246,9 @@ class PrimaryRoleIT {
     }
 
     private static void takeOverCleanly(FailoverFixture fixture) {
-        JsonNode answer = takeOver(fixture);
-        assertThat(answer.path("Code").asText())
-                .as(answer.path("Message").asText())
+        JsonNode response = takeOver(fixture);
+        assertThat(response.path("Code").asText())
+                .as(response.path("Message").asText())
                 .isEqualTo("OK");
         assertThat(fixture.awaitRecovery().result().orElseThrow().errors()).isEmpty();
     }

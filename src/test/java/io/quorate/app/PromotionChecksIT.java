@@ -47,12 +47,12 @@ class PromotionChecksIT {
                 version,
                 builder -> builder.replicas(1),
                 Map.of("ReplicationCredentialsQuery", "SELECT 'repl', 'hunter2'"))) {
-            JsonNode answer = fixture.operator()
+            JsonNode response = fixture.operator()
                     .read("graceful-master-takeover-auto/127.0.0.1/"
                             + fixture.primary().port());
 
             fixture.assertNothingWasDone();
-            assertThat(answer.toString()).contains("1045").doesNotContain("hunter2");
+            assertThat(response.toString()).contains("1045").doesNotContain("hunter2");
             assertThat(fixture.primary().replication().source()).isEmpty();
         }
     }
@@ -64,25 +64,28 @@ class PromotionChecksIT {
             fixture.load().stop();
             fixture.primary().kill();
             SandboxServer promoted = fixture.assertThatRecovery(fixture.awaitRecovery())
-                    .isFollowedByAll()
+                    .replicatesToAllReplicas()
                     .promoted();
 
-            String dumpThread = "SELECT MAX(id) FROM information_schema.processlist WHERE command LIKE 'Binlog Dump%'";
-            Optional<String> first = promoted.queryOne(dumpThread);
-            String connection = Awaitility.await()
+            String dumpThreadQuery =
+                    "SELECT MAX(id) FROM information_schema.processlist WHERE command LIKE 'Binlog Dump%'";
+            Optional<String> firstDumpThread = promoted.queryOne(dumpThreadQuery);
+            String secondDumpThread = Awaitility.await()
                     .atMost(TIMEOUT)
-                    .until(() -> promoted.queryOne(dumpThread), id -> id.isPresent() && !id.equals(first))
+                    .until(
+                            () -> promoted.queryOne(dumpThreadQuery),
+                            id -> id.isPresent() && !id.equals(firstDumpThread))
                     .orElseThrow();
             Awaitility.await()
                     .pollDelay(Duration.ofSeconds(ServerGateway.SHORT_CONNECT_TIMEOUT_SECONDS + 2))
                     .atMost(TIMEOUT)
                     .untilAsserted(
-                            () -> assertThat(promoted.queryOne(dumpThread)).contains(connection));
+                            () -> assertThat(promoted.queryOne(dumpThreadQuery)).contains(secondDumpThread));
         }
     }
 
     @EachVersion
-    void anErrorSinceTheLastProbeDoesNotConfirmALaterRefusal(ServerDistribution version) {
+    void anEarlierReplicaIoErrorDoesNotConfirmALaterProbeFailure(ServerDistribution version) {
         try (FailoverFixture fixture = FailoverFixture.start(
                 version, builder -> builder.replicas(1).behindLinks(), Map.of("InstancePollSeconds", 30))) {
             StallableLink link = fixture.primary().link().orElseThrow();

@@ -77,8 +77,8 @@ class PseudoGtidIT {
             fixture.assertConsistent();
 
             fixture.command("rematch/%s", "replica2");
-            JsonNode up = fixture.command("match-up-replicas/%s", "replica1");
-            assertThat(up.path("Details").path("Port").asInt())
+            JsonNode movedUp = fixture.command("match-up-replicas/%s", "replica1");
+            assertThat(movedUp.path("Details").path("Port").asInt())
                     .isEqualTo(fixture.server("primary").port());
             assertThat(fixture.sourceOf("replica2")).isEqualTo("primary");
             assertThat(fixture.sourceOf("low")).isEqualTo("primary");
@@ -213,7 +213,7 @@ class PseudoGtidIT {
                 "low",
                 "replica1");
         assertThat(correlated.path("Code").asText()).as("%s", correlated).isEqualTo("OK");
-        String found = fixture.request(
+        String foundCoordinates = fixture.request(
                         "find-binlog-entry/%s?pattern="
                                 + URLEncoder.encode(text, StandardCharsets.UTF_8)
                                         .replace("%", "%%"),
@@ -221,13 +221,16 @@ class PseudoGtidIT {
                 .path("Details")
                 .asText();
         // The correlated position is the start of the entry's transaction, at most one event before the entry's text.
-        assertThat(position(found) - position(correlated.path("Details").asText()))
+        assertThat(position(foundCoordinates)
+                        - position(correlated.path("Details").asText()))
                 .isBetween(0L, 120L);
     }
 
     private static void assertRelayLogsCorrelate(RelocationFixture fixture) {
-        JsonNode last = fixture.request("last-executed-relay-entry/%s", "replica1");
-        assertThat(last.path("Code").asText()).as("%s", last).isEqualTo("OK");
+        JsonNode lastRelayEntry = fixture.request("last-executed-relay-entry/%s", "replica1");
+        assertThat(lastRelayEntry.path("Code").asText())
+                .as("%s", lastRelayEntry)
+                .isEqualTo("OK");
         JsonNode correlated = fixture.request("correlate-relaylog-pos/%s/%s", "replica1", "replica2");
         assertThat(correlated.path("Details").asText()).as("%s", correlated).matches("\\S+:\\d+;\\S+:\\d+;\\S+:\\d+");
     }

@@ -27,33 +27,36 @@ import org.junit.jupiter.api.io.TempDir;
 class PublishedFailoverIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    private static final String KEY = "mysql/master/shop";
+    private static final String PRIMARY_KV_KEY = "mysql/master/shop";
 
     @Test
     void publishesTheSuccessorInEveryStoreAndRecordsItInTheTimeline(@TempDir Path folder) throws Exception {
         Path hookOutput = folder.resolve("seen");
         try (EtcdServer etcd = EtcdServer.start(folder);
                 TestingServer zooKeeper = new TestingServer(true);
-                CuratorFramework reader =
+                CuratorFramework zooKeeperClient =
                         CuratorFrameworkFactory.newClient(zooKeeper.getConnectString(), new RetryOneTime(100));
                 FakeConsul consul = new FakeConsul("", "dc1")) {
-            reader.start();
+            zooKeeperClient.start();
             Map<String, Object> settings = Map.of(
                     "ClusterNameToAlias", Map.of("127.0.0.1", "shop"),
                     "EtcdAddress", etcd.uri().getAuthority(),
                     "ZkAddress", zooKeeper.getConnectString(),
                     "ConsulAddress", consul.uri().getAuthority(),
                     "PostMasterFailoverProcesses",
-                            List.of("curl -s " + consul.uri() + "/v1/kv/" + KEY + "/port?recurse=true > "
+                            List.of("curl -s " + consul.uri() + "/v1/kv/" + PRIMARY_KV_KEY + "/port?recurse=true > "
                                     + hookOutput));
             try (FailoverFixture fixture =
                     FailoverFixture.start(ServerDistribution.MYSQL_8_0, b -> b.replicas(2), settings)) {
-                SandboxServer old = fixture.primary();
-                String first = old.key().toString();
+                SandboxServer oldPrimary = fixture.primary();
+                String oldPrimaryAddress = oldPrimary.key().toString();
                 awaitPublished(
-                        first, consul, () -> new String(reader.getData().forPath("/" + KEY), StandardCharsets.UTF_8));
+                        oldPrimaryAddress,
+                        consul,
+                        () -> new String(
+                                zooKeeperClient.getData().forPath("/" + PRIMARY_KV_KEY), StandardCharsets.UTF_8));
 
-                old.kill();
+                oldPrimary.kill();
                 RecoveryRecord recovery = fixture.awaitRecovery();
 
                 String successor = recovery.result()
@@ -64,31 +67,38 @@ class PublishedFailoverIT {
                 awaitPublished(
                         successor,
                         consul,
-                        () -> new String(reader.getData().forPath("/" + KEY), StandardCharsets.UTF_8));
-                await("the post-failover hook has written its output").atMost(TIMEOUT).until(() -> Files.exists(hookOutput) && Files.size(hookOutput) > 0);
+                        () -> new String(
+                                zooKeeperClient.getData().forPath("/" + PRIMARY_KV_KEY), StandardCharsets.UTF_8));
+                await("the post-failover hook has written its output")
+                        .atMost(TIMEOUT)
+                        .until(() -> Files.exists(hookOutput) && Files.size(hookOutput) > 0);
                 String port = successor.substring(successor.indexOf(':') + 1);
                 assertThat(Files.readString(hookOutput))
                         .contains(java.util.Base64.getEncoder().encodeToString(port.getBytes(StandardCharsets.UTF_8)));
                 await("the recovery steps name every key-value store")
                         .atMost(TIMEOUT)
                         .untilAsserted(() -> assertThat(fixture.steps(recovery))
-                                .anyMatch(step -> step.startsWith("published in Consul: " + KEY + " = " + successor))
-                                .anyMatch(step -> step.startsWith("published in ZooKeeper: " + KEY + " = " + successor))
-                                .anyMatch(step -> step.startsWith("published in etcd: " + KEY + " = " + successor)));
+                                .anyMatch(step ->
+                                        step.startsWith("published in Consul: " + PRIMARY_KV_KEY + " = " + successor))
+                                .anyMatch(step -> step.startsWith(
+                                        "published in ZooKeeper: " + PRIMARY_KV_KEY + " = " + successor))
+                                .anyMatch(step ->
+                                        step.startsWith("published in etcd: " + PRIMARY_KV_KEY + " = " + successor)));
                 await("Consul has the IPv4 address, which is resolved after the recovery")
                         .atMost(TIMEOUT)
-                        .until(() -> consul.value("dc1", KEY + "/ipv4").equals(Optional.of("127.0.0.1")));
+                        .until(() ->
+                                consul.value("dc1", PRIMARY_KV_KEY + "/ipv4").equals(Optional.of("127.0.0.1")));
             }
         }
     }
 
-    private static void awaitPublished(String primary, FakeConsul consul, Callable<String> zooKeeper) {
+    private static void awaitPublished(String primary, FakeConsul consul, Callable<String> zooKeeperValue) {
         await(primary + " in Consul")
                 .atMost(TIMEOUT)
-                .until(() -> consul.value("dc1", KEY).equals(Optional.of(primary)));
+                .until(() -> consul.value("dc1", PRIMARY_KV_KEY).equals(Optional.of(primary)));
         await(primary + " in ZooKeeper")
                 .atMost(TIMEOUT)
                 .ignoreExceptions()
-                .until(() -> zooKeeper.call().equals(primary));
+                .until(() -> zooKeeperValue.call().equals(primary));
     }
 }

@@ -27,41 +27,45 @@ class ReadinessAssumptionsIT {
 
     private static final ServerDistribution MARIADB = ServerDistribution.MARIADB_11_4;
     private static final ServerDistribution MYSQL = ServerDistribution.MYSQL_8_4;
-    private static final String UNLOGGED = "SET SESSION sql_log_bin = 0";
-    private static final String HEARTBEAT = "CREATE TABLE beat.heartbeat SELECT 1 AS seconds";
+    private static final String DISABLE_BINLOG = "SET SESSION sql_log_bin = 0";
+    private static final String CREATE_HEARTBEAT_TABLE = "CREATE TABLE beat.heartbeat SELECT 1 AS seconds";
 
     @Test
     void aFailedLagQueryIsRepeatedByTheNextProbeAndByTheRecovery(@TempDir Path folder) throws IOException {
-        Path proceed = folder.resolve("proceed");
+        Path releaseHookFile = folder.resolve("proceed");
         Map<String, ?> settings = Map.of(
                 "ReplicationLagQuery",
                 "SELECT seconds FROM beat.heartbeat",
                 "FailMasterPromotionOnLagMinutes",
                 1,
                 "PreFailoverProcesses",
-                List.of("while [ -d '" + folder + "' ] && [ ! -e '" + proceed + "' ]; do sleep 0.1; done"));
+                List.of("while [ -d '" + folder + "' ] && [ ! -e '" + releaseHookFile + "' ]; do sleep 0.1; done"));
         try (FailoverFixture fixture = FailoverFixture.start(MARIADB, builder -> builder.replicas(1), settings)) {
             SandboxServer replica = fixture.server("replica1");
-            replica.execute(UNLOGGED, "CREATE DATABASE beat", HEARTBEAT, "GRANT SELECT ON beat.heartbeat TO quorate");
+            replica.execute(
+                    DISABLE_BINLOG,
+                    "CREATE DATABASE beat",
+                    CREATE_HEARTBEAT_TABLE,
+                    "GRANT SELECT ON beat.heartbeat TO quorate");
             awaitSummary(fixture, "state", "ready");
 
-            replica.execute(UNLOGGED, "DROP TABLE beat.heartbeat");
+            replica.execute(DISABLE_BINLOG, "DROP TABLE beat.heartbeat");
             awaitSummary(fixture, "state", "not_ready");
             awaitWarning(fixture, "unanswered_query", replica, "ReplicationLagQuery");
 
-            replica.execute(UNLOGGED, HEARTBEAT);
+            replica.execute(DISABLE_BINLOG, CREATE_HEARTBEAT_TABLE);
             fixture.awaitProbeRounds(3);
-            assertThat(summary(fixture).path("state").asText()).isEqualTo("ready");
+            assertThat(readinessSummary(fixture).path("state").asText()).isEqualTo("ready");
 
-            replica.execute(UNLOGGED, "DROP TABLE beat.heartbeat");
+            replica.execute(DISABLE_BINLOG, "DROP TABLE beat.heartbeat");
             awaitSummary(fixture, "state", "not_ready");
             fixture.primary().kill();
             waiting("the recovery starts").until(() -> !fixture.recoveries().isEmpty());
-            replica.execute(UNLOGGED, HEARTBEAT);
-            Files.createFile(proceed);
+            replica.execute(DISABLE_BINLOG, CREATE_HEARTBEAT_TABLE);
+            Files.createFile(releaseHookFile);
 
             RecoveryRecord.Result result = fixture.awaitRecovery().result().orElseThrow();
-            replica.execute(UNLOGGED, "REVOKE SELECT ON beat.heartbeat FROM quorate");
+            replica.execute(DISABLE_BINLOG, "REVOKE SELECT ON beat.heartbeat FROM quorate");
             assertThat(result.successor()).as("%s", result.errors()).contains(replica.key());
         }
     }
@@ -98,7 +102,7 @@ class ReadinessAssumptionsIT {
             assertThat(promoted.queryOne("SELECT COUNT(*) FROM " + WriteLoad.TABLE)
                             .map(Long::parseLong))
                     .hasValueSatisfying(
-                            rows -> assertThat(rows).isLessThan(fixture.load().acknowledged()));
+                            rows -> assertThat(rows).isLessThan(fixture.load().lastAcknowledgedRow()));
             assertThat(result.isSuccessful()).as("%s", result.errors()).isFalse();
             assertThat(result.errors()).anyMatch(error -> error.contains(acknowledging.key() + " restarted"));
         }
@@ -111,8 +115,8 @@ class ReadinessAssumptionsIT {
             SandboxServer replica = fixture.server("replica2");
             LosslessSemiSync.setSourceEnabled(fixture.primary(), true);
             awaitSummary(fixture, "maxLoss", "none");
-            assertThat(summary(fixture).path("state").asText()).isEqualTo("ready");
-            assertThat(summary(fixture).findValuesAsText("kind"))
+            assertThat(readinessSummary(fixture).path("state").asText()).isEqualTo("ready");
+            assertThat(readinessSummary(fixture).findValuesAsText("kind"))
                     .doesNotContain("unanswered_query", "persisted_setting", "replication_account");
             try {
                 replica.execute("SET PERSIST_ONLY read_only = 0");
@@ -125,10 +129,10 @@ class ReadinessAssumptionsIT {
 
                 replica.execute("SET GLOBAL replica_exec_mode = IDEMPOTENT");
                 awaitWarning(fixture, "unsafe_setting", replica, "replica_exec_mode");
-                assertThat(summary(fixture).path("maxLoss").asText()).isEqualTo("unreceived");
+                assertThat(readinessSummary(fixture).path("maxLoss").asText()).isEqualTo("unreceived");
 
                 awaitWarning(fixture, "persisted_setting", replica, "read_only=OFF");
-                assertThat(summary(fixture).path("state").asText()).isEqualTo("ready");
+                assertThat(readinessSummary(fixture).path("state").asText()).isEqualTo("ready");
 
                 fixture.load().stop();
                 fixture.primary().execute("SET GLOBAL read_only = 1");
@@ -141,12 +145,12 @@ class ReadinessAssumptionsIT {
 
     @Tag("long")
     @EachVersion
-    void theDocumentedGrantsAnswerEveryStatementAndShowSettings(ServerDistribution version) {
+    void theDocumentedGrantsSufficeForEveryProbeQueryAndRevealUnsafeSettings(ServerDistribution version) {
         try (FailoverFixture fixture = FailoverFixture.start(version, builder -> builder.replicas(2))) {
             awaitSummary(fixture, "state", "ready");
             fixture.awaitProbeRounds(2);
 
-            assertThat(summary(fixture).path("warnings")).isEmpty();
+            assertThat(readinessSummary(fixture).path("warnings")).isEmpty();
 
             SandboxServer replica = fixture.server("replica2");
             String variable = version.isMariaDb() ? "tx_read_only" : "transaction_read_only";
@@ -159,7 +163,7 @@ class ReadinessAssumptionsIT {
         }
     }
 
-    private static JsonNode summary(FailoverFixture fixture) {
+    private static JsonNode readinessSummary(FailoverFixture fixture) {
         return fixture.operator()
                 .read("v2/clusters/" + fixture.primary().key() + "/readiness")
                 .path("summary");
@@ -167,18 +171,18 @@ class ReadinessAssumptionsIT {
 
     private static void awaitSummary(FailoverFixture fixture, String field, String value) {
         waiting(field + " is " + value).untilAsserted(() -> {
-            JsonNode summary = summary(fixture);
+            JsonNode summary = readinessSummary(fixture);
             assertThat(summary.path(field).asText()).as("%s", summary).isEqualTo(value);
         });
     }
 
-    private static void awaitWarning(FailoverFixture fixture, String kind, SandboxServer server, String name) {
+    private static void awaitWarning(FailoverFixture fixture, String kind, SandboxServer server, String expectedText) {
         waiting("the warning " + kind)
-                .untilAsserted(() -> assertThat(summary(fixture).path("warnings"))
+                .untilAsserted(() -> assertThat(readinessSummary(fixture).path("warnings"))
                         .anySatisfy(warning -> {
                             assertThat(warning.path("kind").asText()).isEqualTo(kind);
                             assertThat(warning.path("sentence").asText())
-                                    .contains(server.key().toString(), name);
+                                    .contains(server.key().toString(), expectedText);
                         }));
     }
 }

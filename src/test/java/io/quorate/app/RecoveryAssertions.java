@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class RecoveryAssertions {
 
     /** Row IDs above any that {@link WriteLoad} reaches. */
-    private static final AtomicLong MARKER_ROW_IDS = new AtomicLong(1_000_000_000);
+    private static final AtomicLong SENTINEL_ROW_IDS = new AtomicLong(1_000_000_000);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -46,63 +46,67 @@ final class RecoveryAssertions {
      * Asserts that the new primary is the only writable server, has no source, and replicates a new row to these
      * replicas.
      */
-    RecoveryAssertions isFollowedBy(List<SandboxServer> replicas) {
-        ServerInspector state = ServerInspector.of(promoted);
-        assertThat(state.isReadOnly()).as("read_only of " + promoted).isFalse();
-        assertThat(state.isSuperReadOnly()).as("super_read_only of " + promoted).isFalse();
+    RecoveryAssertions replicatesTo(List<SandboxServer> replicas) {
+        ServerInspector inspector = ServerInspector.of(promoted);
+        assertThat(inspector.isReadOnly()).as("read_only of " + promoted).isFalse();
+        assertThat(inspector.isSuperReadOnly())
+                .as("super_read_only of " + promoted)
+                .isFalse();
         assertThat(promoted.replication().source()).as("source of " + promoted).isEmpty();
-        long markerRow = MARKER_ROW_IDS.incrementAndGet();
-        promoted.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (" + markerRow + ")");
+        long sentinelRow = SENTINEL_ROW_IDS.incrementAndGet();
+        promoted.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (" + sentinelRow + ")");
         for (SandboxServer replica : replicas) {
             if (replica != promoted) {
                 await(replica + " has the new primary's row")
                         .atMost(TIMEOUT)
                         .untilAsserted(() -> assertThat(
-                                        ServerInspector.of(replica).hasRow(markerRow))
+                                        ServerInspector.of(replica).hasRow(sentinelRow))
                                 .as(
                                         "%s after %s",
                                         ServerInspector.of(replica).describeReplication(), fixture.steps(recovery))
                                 .isTrue());
             }
         }
-        List<SandboxServer> all = new ArrayList<>(replicas);
-        all.remove(promoted);
-        all.add(promoted);
-        assertThat(TopologyCheck.awaitHealthy(all, TIMEOUT).problems())
+        List<SandboxServer> expectedServers = new ArrayList<>(replicas);
+        expectedServers.remove(promoted);
+        expectedServers.add(promoted);
+        assertThat(TopologyCheck.awaitHealthy(expectedServers, TIMEOUT).problems())
                 .as("%s", fixture.steps(recovery))
                 .isEmpty();
         return this;
     }
 
-    RecoveryAssertions isFollowedByAll() {
-        return isFollowedBy(fixture.servers().replicas());
+    RecoveryAssertions replicatesToAllReplicas() {
+        return replicatesTo(fixture.servers().replicas());
     }
 
     /** Asserts that the new primary is still writable and that no replica replicates from the old primary. */
-    RecoveryAssertions remainsPrimaryAfterReturnOf(SandboxServer old) {
+    RecoveryAssertions remainsPrimaryAfterReturnOf(SandboxServer oldPrimary) {
         assertThat(ServerInspector.of(promoted).isReadOnly()).isFalse();
         fixture.servers()
                 .replicas()
                 .forEach(replica -> assertThat(replica.replication().source())
                         .as("source of " + replica)
-                        .isNotEqualTo(Optional.of(old.key())));
+                        .isNotEqualTo(Optional.of(oldPrimary.key())));
         return this;
     }
 
     /** Asserts that the new primary has executed every transaction that these replicas had received. */
     RecoveryAssertions hasAllTransactions(Map<SandboxServer, GtidSet> received) {
-        GtidSet executed = ServerInspector.of(promoted).executed();
+        GtidSet executed = ServerInspector.of(promoted).executedGtids();
         received.forEach((replica, set) -> assertThat(executed.contains(set))
-                .as("%s has every transaction that %s had received; missing: %s", promoted, replica, set.subtract(executed))
+                .as(
+                        "%s has every transaction that %s had received; missing: %s",
+                        promoted, replica, set.subtract(executed))
                 .isTrue());
         return this;
     }
 
     /** Asserts that the new primary has all {@link WriteLoad} rows up to this ID. */
-    RecoveryAssertions hasRowsUpTo(long number) {
-        assertThat(ServerInspector.of(promoted).rowsUpTo(number))
+    RecoveryAssertions hasRowsUpTo(long lastRow) {
+        assertThat(ServerInspector.of(promoted).countRowsUpTo(lastRow))
                 .as("rows of " + promoted)
-                .isEqualTo(number);
+                .isEqualTo(lastRow);
         return this;
     }
 

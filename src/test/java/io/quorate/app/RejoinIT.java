@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** A former primary returns after a failover. */
 class RejoinIT {
 
-    private static String path(SandboxServer server) {
+    private static String rejoinPath(SandboxServer server) {
         return "rejoin/" + server.key().host() + "/" + server.key().port();
     }
 
@@ -27,35 +27,40 @@ class RejoinIT {
     void aFormerPrimaryWithoutErrantTransactionsRejoinsItsSuccessor() {
         try (FailoverFixture fixture =
                 FailoverFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(2))) {
-            SandboxServer former = fixture.primary();
+            SandboxServer formerPrimary = fixture.primary();
             for (SandboxServer replica : fixture.servers().replicas()) {
                 replica.replication().retryEvery(Duration.ofSeconds(7));
                 SandboxTopology.awaitReplicating(replica, Duration.ofMinutes(1));
             }
             stopWrites(fixture);
-            former.kill();
+            formerPrimary.kill();
             SandboxServer promoted =
                     fixture.assertThatRecovery(fixture.awaitRecovery()).promoted();
-            former.start();
+            formerPrimary.start();
             FailoverFixture.waiting("the node can reach the former primary again")
-                    .until(() -> fixture.member(former).isLastCheckValid());
+                    .until(() -> fixture.member(formerPrimary).isLastCheckValid());
 
-            JsonNode preview = fixture.operator().command(path(former) + "?dryRun=true");
+            JsonNode preview = fixture.operator().command(rejoinPath(formerPrimary) + "?dryRun=true");
             assertThat(preview.path("Details").toString()).contains("SOURCE_PORT = " + promoted.port());
-            assertThat(former.replication().source()).isEmpty();
+            assertThat(formerPrimary.replication().source()).isEmpty();
 
-            fixture.operator().command(path(former));
-            assertThat(former.replication().isRunning()).isTrue();
-            assertThat(former.replication().source()).contains(promoted.key());
-            assertThat(former.queryOne("SELECT @@global.read_only")).contains("1");
-            assertThat(former.replication().status("Connect_Retry"))
+            fixture.operator().command(rejoinPath(formerPrimary));
+            assertThat(formerPrimary.replication().isRunning()).isTrue();
+            assertThat(formerPrimary.replication().source()).contains(promoted.key());
+            assertThat(formerPrimary.queryOne("SELECT @@global.read_only")).contains("1");
+            assertThat(formerPrimary.replication().status("Connect_Retry"))
                     .as("Connect_Retry is copied from the other replicas")
                     .contains("7");
             promoted.execute("CREATE DATABASE later");
             FailoverFixture.waiting("the former primary replicates from the new primary")
-                    .until(() -> former.queryOne("SHOW DATABASES LIKE 'later'").isPresent());
+                    .until(() -> formerPrimary
+                            .queryOne("SHOW DATABASES LIKE 'later'")
+                            .isPresent());
             fixture.awaitHealthy(promoted, 2);
-            assertThat(fixture.operator().read(path(former)).path("Message").asText())
+            assertThat(fixture.operator()
+                            .read(rejoinPath(formerPrimary))
+                            .path("Message")
+                            .asText())
                     .contains("replicates from " + promoted.key());
         }
     }
@@ -65,17 +70,17 @@ class RejoinIT {
     void automaticRejoinAttachesTheFormerPrimaryAndALostReplica() {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_8_0, builder -> builder.replicas(3), Map.of("AutomaticRejoin", "attach"))) {
-            SandboxServer former = fixture.primary();
+            SandboxServer formerPrimary = fixture.primary();
             SandboxServer lost = fixture.server("replica3");
             stopWrites(fixture);
             lost.kill();
-            former.kill();
+            formerPrimary.kill();
             RecoveryRecord recovery = fixture.awaitRecovery();
             SandboxServer promoted = fixture.server(recovery.successor().orElseThrow());
             lost.start();
-            former.start();
+            formerPrimary.start();
             fixture.awaitHealthy(promoted, 3);
-            for (SandboxServer rejoined : List.of(former, lost)) {
+            for (SandboxServer rejoined : List.of(formerPrimary, lost)) {
                 FailoverFixture.waiting("a recovery step reports the rejoin")
                         .untilAsserted(() -> assertThat(fixture.steps(recovery))
                                 .contains(rejoined.key() + " rejoined: it replicates from " + promoted.key()));
@@ -92,24 +97,27 @@ class RejoinIT {
                 ServerDistribution.MARIADB_11_4,
                 builder -> builder.replicas(2),
                 Map.of("ReplicationCredentialsQuery", "SELECT 'repl', 'repl'"))) {
-            SandboxServer former = fixture.primary();
+            SandboxServer formerPrimary = fixture.primary();
             fixture.load().stop();
-            String written = former.queryOne("SELECT @@gtid_binlog_pos").orElseThrow();
+            String lastPosition =
+                    formerPrimary.queryOne("SELECT @@gtid_binlog_pos").orElseThrow();
             FailoverFixture.waiting("the replicas have the primary's last GTID")
                     .until(() -> fixture.servers().replicas().stream()
                             .allMatch(
-                                    r -> r.queryOne("SELECT @@gtid_binlog_pos").equals(Optional.of(written))));
-            former.kill();
+                                    r -> r.queryOne("SELECT @@gtid_binlog_pos").equals(Optional.of(lastPosition))));
+            formerPrimary.kill();
             SandboxServer promoted =
                     fixture.assertThatRecovery(fixture.awaitRecovery()).promoted();
             promoted.execute("CREATE DATABASE later");
-            former.start();
+            formerPrimary.start();
             FailoverFixture.waiting("the node can reach the former primary again")
-                    .until(() -> fixture.member(former).isLastCheckValid());
-            fixture.operator().command(path(former));
-            assertThat(former.replication().source()).contains(promoted.key());
+                    .until(() -> fixture.member(formerPrimary).isLastCheckValid());
+            fixture.operator().command(rejoinPath(formerPrimary));
+            assertThat(formerPrimary.replication().source()).contains(promoted.key());
             FailoverFixture.waiting("the former primary replicates from the new primary")
-                    .until(() -> former.queryOne("SHOW DATABASES LIKE 'later'").isPresent());
+                    .until(() -> formerPrimary
+                            .queryOne("SHOW DATABASES LIKE 'later'")
+                            .isPresent());
         }
     }
 
@@ -118,21 +126,21 @@ class RejoinIT {
     void aFormerPrimaryIsFencedUntilAnOperatorMakesItWritable() {
         try (FailoverFixture fixture =
                 FailoverFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(2))) {
-            SandboxServer former = fixture.primary();
-            former.kill();
+            SandboxServer formerPrimary = fixture.primary();
+            formerPrimary.kill();
             RecoveryRecord recovery = fixture.awaitRecovery();
             fixture.assertThatRecovery(recovery).promoted();
             fixture.node().restart();
-            former.start();
-            FailoverFixture.waiting("the former primary is read-only").until(former::isSeenReadOnly);
+            formerPrimary.start();
+            FailoverFixture.waiting("the former primary is read-only").until(formerPrimary::isSeenReadOnly);
             FailoverFixture.waiting("a recovery step reports that the former primary came back writable")
                     .untilAsserted(() -> assertThat(fixture.steps(recovery))
-                            .anyMatch(step -> step.contains(former.key() + " came back writable")));
+                            .anyMatch(step -> step.contains(formerPrimary.key() + " came back writable")));
 
-            fixture.operator().command("set-writeable/" + former.key().host() + "/" + former.port());
+            fixture.operator().command("set-writeable/" + formerPrimary.key().host() + "/" + formerPrimary.port());
             assertThat(fixture.operator().read("v2/fences").path("items")).isEmpty();
             fixture.awaitProbeRounds(1);
-            assertThat(former.queryOne("SELECT @@global.read_only")).contains("0");
+            assertThat(formerPrimary.queryOne("SELECT @@global.read_only")).contains("0");
         }
     }
 
@@ -140,14 +148,14 @@ class RejoinIT {
     void refusesToRejoinWithErrantTransactionsAndExportsThem() {
         try (FailoverFixture fixture =
                 FailoverFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(2))) {
-            SandboxServer former = fixture.primary();
-            former.kill();
+            SandboxServer formerPrimary = fixture.primary();
+            formerPrimary.kill();
             RecoveryRecord recovery = fixture.awaitRecovery();
             SandboxServer promoted = fixture.assertThatRecovery(recovery).promoted();
-            former.start();
-            awaitFenced(fixture, recovery, former);
-            fixture.operator().command("release-fence/" + former.key().host() + "/" + former.port());
-            former.execute(
+            formerPrimary.start();
+            awaitFenced(fixture, recovery, formerPrimary);
+            fixture.operator().command("release-fence/" + formerPrimary.key().host() + "/" + formerPrimary.port());
+            formerPrimary.execute(
                     "SET GLOBAL super_read_only = 0",
                     "SET GLOBAL read_only = 0",
                     "CREATE DATABASE lonely",
@@ -156,32 +164,32 @@ class RejoinIT {
                     "UPDATE lonely.t SET name = CONCAT(name, '!')",
                     "DELETE FROM lonely.t WHERE id = 2");
             FailoverFixture.waiting("the node can reach the former primary again")
-                    .until(() -> fixture.member(former).isLastCheckValid());
+                    .until(() -> fixture.member(formerPrimary).isLastCheckValid());
 
-            JsonNode refused = fixture.operator().read(path(former));
+            JsonNode refused = fixture.operator().read(rejoinPath(formerPrimary));
             assertThat(refused.path("Code").asText()).isEqualTo("ERROR");
             assertThat(refused.path("Message").asText())
                     .contains("has transactions that", "never had")
-                    .contains(former.queryOne("SELECT @@server_uuid").orElseThrow())
+                    .contains(formerPrimary.queryOne("SELECT @@server_uuid").orElseThrow())
                     .contains("export-transactions");
-            assertThat(former.replication().source()).isEmpty();
-            assertExportReplaysOnSuccessor(fixture, former, promoted);
+            assertThat(formerPrimary.replication().source()).isEmpty();
+            assertExportReplaysOnSuccessor(fixture, formerPrimary, promoted);
         }
     }
 
     private static void assertExportReplaysOnSuccessor(
-            FailoverFixture fixture, SandboxServer former, SandboxServer promoted) {
+            FailoverFixture fixture, SandboxServer formerPrimary, SandboxServer promoted) {
         FailoverFixture.waiting("the former primary is listed as quarantined")
                 .untilAsserted(() -> assertThat(
                                 fixture.operator().read("v2/quarantined").path("items"))
                         .singleElement()
                         .satisfies(server -> {
                             assertThat(server.path("instance").asText())
-                                    .isEqualTo(former.key().toString());
+                                    .isEqualTo(formerPrimary.key().toString());
                             assertThat(server.path("count").asInt()).isEqualTo(5);
                         }));
         List<String> statements = new ArrayList<>();
-        String path = "v2/instances/" + former.key() + "/own-transactions?limit=2";
+        String path = "v2/instances/" + formerPrimary.key() + "/own-transactions?limit=2";
         int pages = 0;
         while (!path.isEmpty()) {
             JsonNode page = fixture.operator().read(path);
@@ -195,8 +203,8 @@ class RejoinIT {
         }
         assertThat(pages).isEqualTo(3);
         promoted.execute(statements.toArray(String[]::new));
-        String all = "SELECT GROUP_CONCAT(id, name, more) FROM lonely.t";
-        assertThat(promoted.queryOne(all)).isPresent().isEqualTo(former.queryOne(all));
+        String contentsQuery = "SELECT GROUP_CONCAT(id, name, more) FROM lonely.t";
+        assertThat(promoted.queryOne(contentsQuery)).isPresent().isEqualTo(formerPrimary.queryOne(contentsQuery));
     }
 
     /** Sandbox servers have no supervisor, so the test must restart the server after the clone. */
@@ -204,55 +212,58 @@ class RejoinIT {
     void rejoinByCloneReplacesTheFormerPrimarysDataWithTheSuccessors() {
         try (FailoverFixture fixture =
                 FailoverFixture.start(ServerDistribution.MYSQL_9, builder -> builder.replicas(2))) {
-            SandboxServer former = fixture.primary();
-            former.execute(
+            SandboxServer formerPrimary = fixture.primary();
+            formerPrimary.execute(
                     "GRANT BACKUP_ADMIN, REFERENCES ON *.* TO quorate@'%'",
                     "GRANT INSERT ON mysql.plugin TO quorate@'%'");
             fixture.awaitRows(1);
-            former.kill();
+            formerPrimary.kill();
             RecoveryRecord recovery = fixture.awaitRecovery();
             SandboxServer promoted = fixture.assertThatRecovery(recovery).promoted();
-            former.start();
-            awaitFenced(fixture, recovery, former);
-            former.execute("SET GLOBAL super_read_only = 0", "CREATE DATABASE lonely");
+            formerPrimary.start();
+            awaitFenced(fixture, recovery, formerPrimary);
+            formerPrimary.execute("SET GLOBAL super_read_only = 0", "CREATE DATABASE lonely");
             FailoverFixture.waiting("the former primary is listed as quarantined")
                     .untilAsserted(() -> assertThat(
                                     fixture.operator().read("v2/quarantined").path("items"))
                             .hasSize(1));
 
-            JsonNode preview = fixture.operator().command(path(former) + "?clone=true&dryRun=true");
+            JsonNode preview = fixture.operator().command(rejoinPath(formerPrimary) + "?clone=true&dryRun=true");
             assertThat(preview.path("Details").toString()).contains("ALL DATA", "CLONE INSTANCE");
             assertThat(fixture.operator()
-                            .read(path(former) + "?clone=true")
+                            .read(rejoinPath(formerPrimary) + "?clone=true")
                             .path("Message")
                             .asText())
                     .contains("CLONE_ADMIN", "GRANT it to the topology account");
-            assertThat(former.queryOne("SHOW DATABASES LIKE 'lonely'")).isPresent();
+            assertThat(formerPrimary.queryOne("SHOW DATABASES LIKE 'lonely'")).isPresent();
 
-            former.execute("SET GLOBAL super_read_only = 0", "GRANT CLONE_ADMIN ON *.* TO quorate@'%'");
-            CompletableFuture<JsonNode> rebuilt =
-                    CompletableFuture.supplyAsync(() -> fixture.operator().command(path(former) + "?clone=true"));
-            FailoverFixture.waiting("the clone has finished and the server has shut down").until(() -> rebuilt.isDone() || !former.isRunning());
-            assertThat(rebuilt).isNotDone();
-            former.start();
-            rebuilt.join();
-            assertThat(former.replication().source()).contains(promoted.key());
-            assertThat(isReadOnly(former)).isTrue();
-            assertThat(former.queryOne("SHOW DATABASES LIKE 'lonely'")).isEmpty();
+            formerPrimary.execute("SET GLOBAL super_read_only = 0", "GRANT CLONE_ADMIN ON *.* TO quorate@'%'");
+            CompletableFuture<JsonNode> cloneResponse = CompletableFuture.supplyAsync(
+                    () -> fixture.operator().command(rejoinPath(formerPrimary) + "?clone=true"));
+            FailoverFixture.waiting("the clone has finished and the server has shut down")
+                    .until(() -> cloneResponse.isDone() || !formerPrimary.isRunning());
+            assertThat(cloneResponse).isNotDone();
+            formerPrimary.start();
+            cloneResponse.join();
+            assertThat(formerPrimary.replication().source()).contains(promoted.key());
+            assertThat(isReadOnly(formerPrimary)).isTrue();
+            assertThat(formerPrimary.queryOne("SHOW DATABASES LIKE 'lonely'")).isEmpty();
             promoted.execute("CREATE DATABASE later");
             FailoverFixture.waiting("the former primary replicates from the new primary")
-                    .until(() -> former.queryOne("SHOW DATABASES LIKE 'later'").isPresent());
+                    .until(() -> formerPrimary
+                            .queryOne("SHOW DATABASES LIKE 'later'")
+                            .isPresent());
             fixture.awaitHealthy(promoted, 2);
             assertThat(fixture.operator().read("v2/quarantined").path("items")).isEmpty();
         }
     }
 
     /** Waits until the recovery has finished fencing the server and will disconnect no more clients. */
-    private static void awaitFenced(FailoverFixture fixture, RecoveryRecord recovery, SandboxServer former) {
+    private static void awaitFenced(FailoverFixture fixture, RecoveryRecord recovery, SandboxServer formerPrimary) {
         FailoverFixture.waiting("the former primary is fenced")
                 .untilAsserted(() -> assertThat(fixture.steps(recovery))
-                        .anyMatch(step -> step.startsWith(former.key() + ": disconnect its clients: "))
-                        .anyMatch(step -> step.startsWith(former.key() + " came back")));
+                        .anyMatch(step -> step.startsWith(formerPrimary.key() + ": disconnect its clients: "))
+                        .anyMatch(step -> step.startsWith(formerPrimary.key() + " came back")));
     }
 
     /** A primary that is killed under load may hold a commit that no replica received, and then cannot rejoin. */

@@ -51,22 +51,25 @@ final class RelocationFixture implements AutoCloseable {
                 : Map.of("RecoverMasterClusterFilters", List.of());
     }
 
-    static RelocationFixture start(ServerDistribution distribution, UnaryOperator<TopologyBuilder> description) {
-        return startNode(description.apply(TestServers.topology(distribution)).start(), Map.of());
+    static RelocationFixture start(ServerDistribution distribution, UnaryOperator<TopologyBuilder> configureTopology) {
+        return startNode(
+                configureTopology.apply(TestServers.topology(distribution)).start(), Map.of());
     }
 
     /** Starts a topology that replicates by file and position. */
     static RelocationFixture startWithoutGtid(
-            ServerDistribution distribution, UnaryOperator<TopologyBuilder> description) {
-        return startWithoutGtid(distribution, Map.of(), description);
+            ServerDistribution distribution, UnaryOperator<TopologyBuilder> configureTopology) {
+        return startWithoutGtid(distribution, Map.of(), configureTopology);
     }
 
     /** Starts a topology that replicates by file and position, and a node with these additional settings. */
     static RelocationFixture startWithoutGtid(
-            ServerDistribution distribution, Map<String, ?> overrides, UnaryOperator<TopologyBuilder> description) {
+            ServerDistribution distribution,
+            Map<String, ?> overrides,
+            UnaryOperator<TopologyBuilder> configureTopology) {
         SandboxTopology servers =
-                description.apply(TestServers.topology(distribution)).start();
-        WithoutGtid.convert(servers);
+                configureTopology.apply(TestServers.topology(distribution)).start();
+        FilePositionReplication.convert(servers);
         return startNode(servers, overrides);
     }
 
@@ -123,9 +126,9 @@ final class RelocationFixture implements AutoCloseable {
 
     /** Sends a request that must be refused, and returns the error message. */
     String expectRefusal(String pattern, String... names) {
-        JsonNode answer = node.operator().read(path(pattern, names));
-        assertThat(answer.path("Code").asText()).as("%s", answer).isEqualTo("ERROR");
-        return answer.path("Message").asText();
+        JsonNode response = node.operator().read(path(pattern, names));
+        assertThat(response.path("Code").asText()).as("%s", response).isEqualTo("ERROR");
+        return response.path("Message").asText();
     }
 
     JsonNode request(String pattern, String... names) {
@@ -134,11 +137,11 @@ final class RelocationFixture implements AutoCloseable {
 
     /** Each request is a list of a path pattern followed by its server names. */
     List<JsonNode> requestConcurrently(List<List<String>> requests) {
-        List<CompletableFuture<JsonNode>> answers = requests.stream()
+        List<CompletableFuture<JsonNode>> responses = requests.stream()
                 .map(r -> CompletableFuture.supplyAsync(
                         () -> request(r.get(0), r.subList(1, r.size()).toArray(String[]::new))))
                 .toList();
-        return answers.stream().map(CompletableFuture::join).toList();
+        return responses.stream().map(CompletableFuture::join).toList();
     }
 
     // ---- assertions
@@ -146,10 +149,10 @@ final class RelocationFixture implements AutoCloseable {
     /** The name of this server's source; empty if the server is not a replica. */
     String sourceOf(String name) {
         Optional<InstanceKey> source = server(name).replication().source();
-        return source.map(this::name).orElse("");
+        return source.map(this::nameOf).orElse("");
     }
 
-    private String name(InstanceKey key) {
+    private String nameOf(InstanceKey key) {
         Map<InstanceKey, String> names = new HashMap<>();
         List.of("primary", "replica1", "replica2", "replica3", "replica4", "replica5", "replica6", "replica7", "low")
                 .forEach(name -> find(name).ifPresent(server -> names.put(server.key(), name)));
@@ -166,15 +169,15 @@ final class RelocationFixture implements AutoCloseable {
 
     /** Asserts that all replicas replicate and receive the load's new rows, and that no server is in maintenance. */
     void assertConsistent() {
-        long written = load.acknowledged() + 20;
-        await("the load writes 20 more rows").atMost(TIMEOUT).until(() -> load.acknowledged() >= written);
+        long lastRow = load.lastAcknowledgedRow() + 20;
+        await("the load writes 20 more rows").atMost(TIMEOUT).until(() -> load.lastAcknowledgedRow() >= lastRow);
         servers.replicas()
-                .forEach(replica -> await(replica + " has row " + written)
+                .forEach(replica -> await(replica + " has row " + lastRow)
                         .atMost(TIMEOUT)
                         .untilAsserted(() -> assertThat(replica.queryOne(
-                                        "SELECT COUNT(*) FROM " + WriteLoad.TABLE + " WHERE id <= " + written))
+                                        "SELECT COUNT(*) FROM " + WriteLoad.TABLE + " WHERE id <= " + lastRow))
                                 .as("rows of %s", replica)
-                                .contains(Long.toString(written))));
+                                .contains(Long.toString(lastRow))));
         servers.replicas()
                 .forEach(replica -> assertThat(replica.replication().isRunning())
                         .as("%s replicates", replica)
@@ -185,12 +188,12 @@ final class RelocationFixture implements AutoCloseable {
     /** Stops the load and asserts that the table has the same checksum on all servers. */
     void assertChecksumsMatch() {
         load.stop();
-        long last = load.acknowledged();
+        long lastRow = load.lastAcknowledgedRow();
         servers.replicas()
-                .forEach(replica -> await(replica + " has row " + last)
+                .forEach(replica -> await(replica + " has row " + lastRow)
                         .atMost(TIMEOUT)
                         .until(() -> replica.queryOne("SELECT MAX(id) FROM " + WriteLoad.TABLE)
-                                .equals(Optional.of(Long.toString(last)))));
+                                .equals(Optional.of(Long.toString(lastRow)))));
         Optional<String> expected = checksum(servers.primary());
         servers.replicas()
                 .forEach(replica ->

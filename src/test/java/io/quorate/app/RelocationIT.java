@@ -26,8 +26,9 @@ class RelocationIT {
             assertThat(fixture.sourceOf("replica1")).isEqualTo("primary");
             assertThat(preview.path("Tree").asText()).contains("(moved)");
 
-            String apply = "relocate/%s/%s?planId=" + preview.path("PlanId").asText();
-            JsonNode moved = fixture.command(apply, "replica1", "replica2");
+            String applyPlanPath =
+                    "relocate/%s/%s?planId=" + preview.path("PlanId").asText();
+            JsonNode moved = fixture.command(applyPlanPath, "replica1", "replica2");
             assertThat(moved.path("Details").path("MasterKey").path("Port").asInt())
                     .isEqualTo(fixture.server("replica2").port());
             assertThat(fixture.sourceOf("replica1")).isEqualTo("replica2");
@@ -35,7 +36,8 @@ class RelocationIT {
 
             assertThat(fixture.expectRefusal("relocate/%s/%s", "replica2", "replica1"))
                     .contains("replicates from");
-            assertThat(fixture.expectRefusal(apply, "replica1", "replica2")).contains("the topology has changed");
+            assertThat(fixture.expectRefusal(applyPlanPath, "replica1", "replica2"))
+                    .contains("the topology has changed");
 
             fixture.command("move-up/%s", "replica1");
             assertThat(fixture.sourceOf("replica1")).isEqualTo("primary");
@@ -142,10 +144,10 @@ class RelocationIT {
             fixture.command("end-maintenance/%s", "replica1");
 
             // Two concurrent operations on the same servers must not interleave: they run in turn, or one is refused.
-            List<JsonNode> answers = fixture.requestConcurrently(List.of(
+            List<JsonNode> responses = fixture.requestConcurrently(List.of(
                     List.of("relocate-replicas/%s/%s", "primary", "replica1"),
                     List.of("relocate-replicas/%s/%s", "primary", "replica2")));
-            assertThat(answers).anyMatch(a -> a.path("Code").asText().equals("OK"));
+            assertThat(responses).anyMatch(a -> a.path("Code").asText().equals("OK"));
             fixture.assertConsistent();
             fixture.assertChecksumsMatch();
         }

@@ -25,12 +25,13 @@ class RepeatedFailureIT {
         try (FailoverFixture fixture =
                 FailoverFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(3))) {
             fixture.primary().kill();
-            RecoveryRecord first = fixture.awaitRecovery();
-            SandboxServer second =
-                    fixture.assertThatRecovery(first).isFollowedByAll().promoted();
-            fixture.awaitHealthy(second, 2);
+            RecoveryRecord firstFailover = fixture.awaitRecovery();
+            SandboxServer newPrimary = fixture.assertThatRecovery(firstFailover)
+                    .replicatesToAllReplicas()
+                    .promoted();
+            fixture.awaitHealthy(newPrimary, 2);
 
-            second.kill();
+            newPrimary.kill();
 
             FailoverFixture.waiting("the second recovery is refused")
                     .until(() -> !fixture.node()
@@ -38,24 +39,24 @@ class RepeatedFailureIT {
                             .view()
                             .blockedRecoveries(Instant.now())
                             .isEmpty());
-            fixture.awaitDiagnosis(second, "DeadMaster", "replicas confirm the failure");
-            fixture.awaitLogged("DeadMaster of " + second.key() + " is not recovered", "promoted by recovery");
+            fixture.awaitDiagnosis(newPrimary, "DeadMaster", "replicas confirm the failure");
+            fixture.awaitLogged("DeadMaster of " + newPrimary.key() + " is not recovered", "promoted by recovery");
             fixture.awaitProbeRounds(1);
             BlockedRecovery blocked = fixture.node()
                     .readModel()
                     .view()
                     .blockedRecoveries(Instant.now())
                     .get(0);
-            assertThat(blocked.failed()).isEqualTo(second.key());
-            assertThat(blocked.blockingRecoveryId()).isEqualTo(first.id());
+            assertThat(blocked.failed()).isEqualTo(newPrimary.key());
+            assertThat(blocked.blockingRecoveryId()).isEqualTo(firstFailover.id());
             assertThat(fixture.recoveries()).hasSize(1);
 
-            fixture.operator().acknowledgeAll();
-            RecoveryRecord next = fixture.awaitRecovery(2);
-            List<SandboxServer> remaining = others(second, fixture);
-            fixture.assertThatRecovery(next)
-                    .isRecordedAs(second.key(), "DeadMaster")
-                    .isFollowedBy(remaining);
+            fixture.operator().acknowledgeAllRecoveries();
+            RecoveryRecord secondFailover = fixture.awaitRecovery(2);
+            List<SandboxServer> remaining = otherReplicas(newPrimary, fixture);
+            fixture.assertThatRecovery(secondFailover)
+                    .isRecordedAs(newPrimary.key(), "DeadMaster")
+                    .replicatesTo(remaining);
         }
     }
 
@@ -65,15 +66,15 @@ class RepeatedFailureIT {
     void aServerThatHangsRightAfterItsPromotionIsReplacedToo() {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_8_0, builder -> builder.replicas(3), Map.of("PrimaryStallSeconds", 0))) {
-            SandboxServer second = fixture.server("replica1");
+            SandboxServer newPrimary = fixture.server("replica1");
             fixture.setPromotionRule("replica1", PromotionRule.PREFER);
             fixture.primary().kill();
-            List<SandboxServer> remaining = others(second, fixture);
-            FailoverFixture.waiting("the other replicas replicate from " + second)
+            List<SandboxServer> remaining = otherReplicas(newPrimary, fixture);
+            FailoverFixture.waiting("the other replicas replicate from " + newPrimary)
                     .pollDelay(Duration.ZERO)
                     .pollInterval(Duration.ofMillis(1))
-                    .until(() -> remaining.stream().allMatch(server -> follows(server, second)));
-            assertReplacedWhenItHangs(second, fixture);
+                    .until(() -> remaining.stream().allMatch(server -> replicatesFrom(server, newPrimary)));
+            assertReplacedWhenItHangs(newPrimary, fixture);
         }
     }
 
@@ -89,16 +90,16 @@ class RepeatedFailureIT {
                 builder ->
                         builder.replica(ReplicaSpec.named("best").behindLink()).replicas(2),
                 Map.of("PrimaryStallSeconds", 0))) {
-            SandboxServer second = fixture.server("best");
+            SandboxServer newPrimary = fixture.server("best");
             fixture.setPromotionRule("best", PromotionRule.PREFER);
-            second.link().orElseThrow().slowBy(Duration.ofMillis(150));
+            newPrimary.link().orElseThrow().slowBy(Duration.ofMillis(150));
             fixture.primary().kill();
-            FailoverFixture.waiting(second + " is promoted")
+            FailoverFixture.waiting(newPrimary + " is promoted")
                     .pollInterval(Duration.ofMillis(5))
                     .until(() -> fixture.recoveries().stream()
                             .flatMap(recovery -> fixture.steps(recovery).stream())
-                            .anyMatch(step -> step.startsWith(second.key() + " is promoted")));
-            assertReplacedWhenItHangs(second, fixture);
+                            .anyMatch(step -> step.startsWith(newPrimary.key() + " is promoted")));
+            assertReplacedWhenItHangs(newPrimary, fixture);
         }
     }
 
@@ -106,25 +107,25 @@ class RepeatedFailureIT {
     private static void assertReplacedWhenItHangs(SandboxServer promoted, FailoverFixture fixture) {
         promoted.pause();
         try {
-            RecoveryRecord first = fixture.awaitRecovery();
-            assertThat(first.successor()).contains(promoted.key());
-            fixture.operator().acknowledgeAll();
-            RecoveryRecord next = fixture.awaitRecovery(2);
-            fixture.assertThatRecovery(next)
+            RecoveryRecord firstFailover = fixture.awaitRecovery();
+            assertThat(firstFailover.successor()).contains(promoted.key());
+            fixture.operator().acknowledgeAllRecoveries();
+            RecoveryRecord secondFailover = fixture.awaitRecovery(2);
+            fixture.assertThatRecovery(secondFailover)
                     .isRecordedAs(promoted.key(), "DeadMaster")
-                    .isFollowedBy(others(promoted, fixture));
+                    .replicatesTo(otherReplicas(promoted, fixture));
         } finally {
             promoted.resume();
         }
     }
 
-    private static List<SandboxServer> others(SandboxServer promoted, FailoverFixture fixture) {
+    private static List<SandboxServer> otherReplicas(SandboxServer promoted, FailoverFixture fixture) {
         return fixture.servers().replicas().stream()
                 .filter(server -> server != promoted)
                 .toList();
     }
 
-    private static boolean follows(SandboxServer replica, SandboxServer source) {
+    private static boolean replicatesFrom(SandboxServer replica, SandboxServer source) {
         return replica.replication().isRunning()
                 && replica.replication().source().equals(Optional.of(source.key()));
     }
@@ -134,18 +135,19 @@ class RepeatedFailureIT {
         try (FailoverFixture fixture =
                 FailoverFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(2))) {
             fixture.primary().kill();
-            RecoveryRecord before = fixture.awaitSettled(fixture.awaitRecovery());
-            SandboxServer promoted =
-                    fixture.assertThatRecovery(before).isFollowedByAll().promoted();
-            List<String> steps = fixture.steps(before);
+            RecoveryRecord recovery = fixture.awaitHooksFinished(fixture.awaitRecovery());
+            SandboxServer promoted = fixture.assertThatRecovery(recovery)
+                    .replicatesToAllReplicas()
+                    .promoted();
+            List<String> steps = fixture.steps(recovery);
 
             fixture.node().restart();
             fixture.assertNotLogged("recovery steps not recorded");
 
-            assertThat(fixture.recoveries()).containsExactly(before);
-            assertThat(fixture.steps(before)).containsExactlyElementsOf(steps);
+            assertThat(fixture.recoveries()).containsExactly(recovery);
+            assertThat(fixture.steps(recovery)).containsExactlyElementsOf(steps);
             fixture.awaitHealthy(promoted, 1);
-            fixture.assertThatRecovery(before).hasDowntimed(fixture.primary());
+            fixture.assertThatRecovery(recovery).hasDowntimed(fixture.primary());
             assertThat(fixture.recoveries()).hasSize(1);
         }
     }

@@ -93,7 +93,7 @@ class RestartedServersIT {
 
             fixture.awaitDiagnosis(primary, "MasterRoleNotRestored", "");
             waiting("the last known state of the primary shows semi-sync disabled")
-                    .until(() -> !recorded(fixture).profile().semiSync().sourceEnabled());
+                    .until(() -> !lastKnownPrimary(fixture).profile().semiSync().sourceEnabled());
             assertThat(LosslessSemiSync.isSourceEnabled(primary)).isFalse();
 
             fixture.node().restart(Map.of("RecoverNonWriteableMaster", true));
@@ -104,17 +104,17 @@ class RestartedServersIT {
     }
 
     @Test
-    void aReplicaWhoseApplierWaitsForAcknowledgementsIsReportedAndReleased() {
-        assertApplierIsReleased(MYSQL_8_4);
+    void reportsAndUnblocksAnApplierThatWaitsForSemiSyncAcknowledgements() {
+        assertApplierIsUnblocked(MYSQL_8_4);
     }
 
     @Test
     @Tag("long")
-    void aWaitingApplierIsReleasedOnMariaDb() {
-        assertApplierIsReleased(MARIADB_11_4);
+    void unblocksAnApplierThatWaitsForSemiSyncOnMariaDb() {
+        assertApplierIsUnblocked(MARIADB_11_4);
     }
 
-    private static void assertApplierIsReleased(ServerDistribution version) {
+    private static void assertApplierIsUnblocked(ServerDistribution version) {
         try (FailoverFixture fixture = FailoverFixture.start(
                 version,
                 builder -> builder.replicas(1).with(LosslessSemiSync.options(version)),
@@ -140,13 +140,13 @@ class RestartedServersIT {
     }
 
     @Test
-    void replicasThatGaveUpWhileTheNodeWasDownConfirmTheFailureAndFollow() {
+    void failsOverWhenTheReplicasHaveExhaustedTheirConnectionRetries() {
         assertFailsOverAfterRetriesAreExhausted(MYSQL_8_4, "Replica_IO_Running");
     }
 
     @Test
     @Tag("long")
-    void mariaDbReplicasThatGaveUpConfirmTheFailureAndFollow() {
+    void failsOverWhenMariaDbReplicasHaveExhaustedTheirConnectionRetries() {
         assertFailsOverAfterRetriesAreExhausted(MARIADB_11_4, "Slave_IO_Running", "master-retry-count=3");
     }
 
@@ -172,8 +172,8 @@ class RestartedServersIT {
             fixture.operator().command("enable-global-recoveries");
 
             fixture.assertThatRecovery(fixture.awaitRecovery())
-                    .isFollowedByAll()
-                    .hasRowsUpTo(fixture.load().acknowledged());
+                    .replicatesToAllReplicas()
+                    .hasRowsUpTo(fixture.load().lastAcknowledgedRow());
         }
     }
 
@@ -214,14 +214,14 @@ class RestartedServersIT {
     private static void awaitRecordedSemiSync(FailoverFixture fixture) {
         waiting("the node has recorded the primary's semi-sync")
                 .ignoreExceptions()
-                .until(() -> recorded(fixture).profile().semiSync().sourceEnabled()
+                .until(() -> lastKnownPrimary(fixture).profile().semiSync().sourceEnabled()
                         && fixture.member(fixture.primary())
                                 .instance()
                                 .filter(Instance::isReadOnly)
                                 .isEmpty());
     }
 
-    private static LastKnownServer recorded(FailoverFixture fixture) {
+    private static LastKnownServer lastKnownPrimary(FailoverFixture fixture) {
         return Optional.ofNullable(fixture.node()
                         .readModel()
                         .state()

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RestoredServerRejoinIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final String COUNT = "SELECT COUNT(*) FROM app.t";
+    private static final String COUNT_QUERY = "SELECT COUNT(*) FROM app.t";
 
     @TempDir
     Path folder;
@@ -47,49 +47,49 @@ class RestoredServerRejoinIT {
                 version,
                 builder -> builder.replicas(2),
                 Map.of("ReplicationCredentialsQuery", "SELECT 'repl', 'repl'"))) {
-            SandboxServer a = fixture.primary();
-            SandboxServer b = fixture.server("replica1");
+            SandboxServer formerPrimary = fixture.primary();
+            SandboxServer newPrimary = fixture.server("replica1");
             fixture.awaitRows(1);
             fixture.load().stop();
             fixture.operator().disableRecoveries();
-            a.execute("CREATE TABLE app.t (id INT AUTO_INCREMENT PRIMARY KEY)");
-            insert(a, 5);
-            a.stop();
+            formerPrimary.execute("CREATE TABLE app.t (id INT AUTO_INCREMENT PRIMARY KEY)");
+            insert(formerPrimary, 5);
+            formerPrimary.stop();
             Path backup = folder.resolve("backup");
-            copy(a.dataFolder(), backup);
-            a.start();
+            copy(formerPrimary.dataFolder(), backup);
+            formerPrimary.start();
             fixture.servers()
                     .replicas()
                     .forEach(replica -> replica.replication().reconnect());
-            insert(a, 30);
+            insert(formerPrimary, 30);
             fixture.servers().awaitCaughtUp(TIMEOUT);
-            a.kill();
-            b.replication().reset();
-            b.execute("SET GLOBAL read_only = OFF");
-            insert(b, 5);
-            fixture.server("replica2").replication().follow(b, ReplicationLink.standard());
-            fixture.awaitHealthy(b, 1);
-            deleteFiles(a.dataFolder());
-            copy(backup, a.dataFolder());
+            formerPrimary.kill();
+            newPrimary.replication().reset();
+            newPrimary.execute("SET GLOBAL read_only = OFF");
+            insert(newPrimary, 5);
+            fixture.server("replica2").replication().follow(newPrimary, ReplicationLink.standard());
+            fixture.awaitHealthy(newPrimary, 1);
+            deleteFiles(formerPrimary.dataFolder());
+            copy(backup, formerPrimary.dataFolder());
             if (hasNewUuid) {
-                Files.delete(a.dataFolder().resolve("auto.cnf"));
+                Files.delete(formerPrimary.dataFolder().resolve("auto.cnf"));
             }
-            a.start();
+            formerPrimary.start();
             FailoverFixture.waiting("the node can reach the restored server")
-                    .until(() -> fixture.member(a).isLastCheckValid());
-            String rejoin = "rejoin/" + path(a) + "/" + path(b);
+                    .until(() -> fixture.member(formerPrimary).isLastCheckValid());
+            String rejoinPath = "rejoin/" + path(formerPrimary) + "/" + path(newPrimary);
 
-            for (String call : List.of(rejoin, rejoin + "?dryRun=true")) {
-                JsonNode refused = fixture.operator().read(call);
+            for (String requestPath : List.of(rejoinPath, rejoinPath + "?dryRun=true")) {
+                JsonNode refused = fixture.operator().read(requestPath);
                 assertThat(refused.path("Code").asText()).as("%s", refused).isEqualTo("ERROR");
-                assertThat(refused.path("Message").asText()).contains("server_id " + a.port());
+                assertThat(refused.path("Message").asText()).contains("server_id " + formerPrimary.port());
             }
-            assertThat(a.replication().source()).isEmpty();
+            assertThat(formerPrimary.replication().source()).isEmpty();
 
-            a.execute("SET GLOBAL server_id = 7");
-            fixture.operator().command(rejoin);
-            assertThat(a.queryOne(COUNT)).contains("40");
-            a.stop();
+            formerPrimary.execute("SET GLOBAL server_id = 7");
+            fixture.operator().command(rejoinPath);
+            assertThat(formerPrimary.queryOne(COUNT_QUERY)).contains("40");
+            formerPrimary.stop();
         }
     }
 
@@ -99,8 +99,8 @@ class RestoredServerRejoinIT {
     }
 
     private static void copy(Path from, Path to) throws IOException {
-        try (Stream<Path> all = Files.walk(from)) {
-            for (Path path : all.toList()) {
+        try (Stream<Path> paths = Files.walk(from)) {
+            for (Path path : paths.toList()) {
                 Path copy = to.resolve(from.relativize(path));
                 if (Files.isDirectory(path)) {
                     Files.createDirectories(copy);
@@ -112,8 +112,8 @@ class RestoredServerRejoinIT {
     }
 
     private static void deleteFiles(Path data) throws IOException {
-        try (Stream<Path> all = Files.walk(data)) {
-            for (Path file : all.filter(Files::isRegularFile).toList()) {
+        try (Stream<Path> paths = Files.walk(data)) {
+            for (Path file : paths.filter(Files::isRegularFile).toList()) {
                 Files.delete(file);
             }
         }

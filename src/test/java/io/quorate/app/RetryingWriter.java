@@ -30,7 +30,7 @@ public final class RetryingWriter implements AutoCloseable {
     private final List<Long> acknowledged = new ArrayList<>();
     private final Thread thread = new Thread(this::write, "restless-writer");
     private volatile boolean isStopped;
-    private int current;
+    private int connectionIndex;
     private long refusals;
     private long lastAcknowledgedNanos;
     private long longestGapNanos;
@@ -67,14 +67,14 @@ public final class RetryingWriter implements AutoCloseable {
     }
 
     private void write() {
-        long next = 1;
+        long nextRow = 1;
         while (!isStopped) {
-            if (tryInsert(next)) {
-                next++;
+            if (tryInsert(nextRow)) {
+                nextRow++;
                 LockSupport.parkNanos(PAUSE.toNanos());
             } else {
-                current = (current + 1) % connections.size();
-                if (current == 0) {
+                connectionIndex = (connectionIndex + 1) % connections.size();
+                if (connectionIndex == 0) {
                     LockSupport.parkNanos(PAUSE.toNanos());
                 }
             }
@@ -82,7 +82,7 @@ public final class RetryingWriter implements AutoCloseable {
     }
 
     private boolean tryInsert(long row) {
-        try (Statement statement = connections.get(current).createStatement()) {
+        try (Statement statement = connections.get(connectionIndex).createStatement()) {
             statement.execute("INSERT INTO " + TABLE + " VALUES (" + row + ")");
         } catch (SQLException refused) {
             countRefusal();
@@ -107,15 +107,15 @@ public final class RetryingWriter implements AutoCloseable {
     }
 
     /** How many rows were acknowledged so far. */
-    public synchronized long rows() {
+    public synchronized long acknowledgedCount() {
         return acknowledged.size();
     }
 
     /** Returns the longest gap between two acknowledgements since the previous call. */
     public synchronized Duration takeLongestGap() {
-        Duration found = Duration.ofNanos(longestGapNanos);
+        Duration longestGap = Duration.ofNanos(longestGapNanos);
         longestGapNanos = 0;
-        return found;
+        return longestGap;
     }
 
     /** Stops writing and waits for the last insert to return. */

@@ -2,10 +2,10 @@ package io.quorate.app;
 
 import static io.quorate.app.FailoverFixture.stopReceiving;
 import static io.quorate.app.FailoverFixture.waiting;
-import static io.quorate.app.ThreeServers.assertCode;
-import static io.quorate.app.ThreeServers.awaitReceived;
-import static io.quorate.app.ThreeServers.isSuccessful;
-import static io.quorate.app.ThreeServers.path;
+import static io.quorate.app.ThreeServerFixture.assertCode;
+import static io.quorate.app.ThreeServerFixture.awaitReceived;
+import static io.quorate.app.ThreeServerFixture.isSuccessful;
+import static io.quorate.app.ThreeServerFixture.path;
 import static io.quorate.sandbox.ServerDistribution.MARIADB_11_4;
 import static io.quorate.sandbox.ServerDistribution.MYSQL_8_0;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -35,48 +35,51 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReturningServersIT {
 
     /** After a crash, MariaDB then removes from its binary log the commits that were still waiting for a replica. */
-    private static final String[] TRUNCATING = {
+    private static final String[] TRUNCATE_AFTER_CRASH_OPTIONS = {
         "init-rpl-role=SLAVE", "sync-binlog=1", "innodb-flush-log-at-trx-commit=1"
     };
 
     // https://github.com/signal18/replication-manager/issues/46
     @Test
     void aMariaDbPrimaryWithUnsentRowsIsNotRejoinedAfterItsSuccessorOvertookIt() {
-        try (ThreeServers s = ThreeServers.of(
+        try (ThreeServerFixture cluster = ThreeServerFixture.of(
                 MARIADB_11_4, builder -> builder.with("gtid-strict-mode=OFF").behindLinks())) {
-            s.a.link().orElseThrow().cut();
-            s.a.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (-1)");
-            s.a.kill();
-            SandboxServer promoted =
-                    s.fixture.assertThatRecovery(s.fixture.awaitRecovery()).promoted();
-            s.rows.write(promoted, 20);
-            s.a.link().orElseThrow().restore();
+            cluster.originalPrimary.link().orElseThrow().cut();
+            cluster.originalPrimary.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (-1)");
+            cluster.originalPrimary.kill();
+            SandboxServer promoted = cluster.fixture
+                    .assertThatRecovery(cluster.fixture.awaitRecovery())
+                    .promoted();
+            cluster.rows.write(promoted, 20);
+            cluster.originalPrimary.link().orElseThrow().restore();
 
-            assertCode(s.startAndRejoin(s.a), "ERROR");
+            assertCode(cluster.startAndRejoin(cluster.originalPrimary), "ERROR");
 
-            assertThat(s.a.replication().source()).isEmpty();
-            assertThat(ServerInspector.of(s.a).hasRow(-1)).isTrue();
-            assertThat(s.fixture.writable()).containsExactly(promoted);
+            assertThat(cluster.originalPrimary.replication().source()).isEmpty();
+            assertThat(ServerInspector.of(cluster.originalPrimary).hasRow(-1)).isTrue();
+            assertThat(cluster.fixture.writableServers()).containsExactly(promoted);
         }
     }
 
     // https://jira.mariadb.org/browse/MDEV-21117
     @Test
     void aPrimaryThatTruncatedAnUnacknowledgedCommitRejoins() {
-        try (ThreeServers s = ThreeServers.lossless(MARIADB_11_4, TRUNCATING)) {
-            CompletableFuture<Boolean> acknowledged = blockCommit(s);
-            s.a.kill();
-            s.b.replication().start();
-            s.c.replication().start();
-            SandboxServer promoted =
-                    s.fixture.assertThatRecovery(s.fixture.awaitRecovery()).promoted();
-            s.rows.write(promoted, 5);
+        try (ThreeServerFixture cluster =
+                ThreeServerFixture.withLosslessSemiSync(MARIADB_11_4, TRUNCATE_AFTER_CRASH_OPTIONS)) {
+            CompletableFuture<Boolean> acknowledged = blockCommit(cluster);
+            cluster.originalPrimary.kill();
+            cluster.replica1.replication().start();
+            cluster.replica2.replication().start();
+            SandboxServer promoted = cluster.fixture
+                    .assertThatRecovery(cluster.fixture.awaitRecovery())
+                    .promoted();
+            cluster.rows.write(promoted, 5);
 
-            assertCode(s.startAndRejoin(s.a), "OK");
+            assertCode(cluster.startAndRejoin(cluster.originalPrimary), "OK");
 
-            s.rows.awaitOn(s.a, s.b, s.c);
+            cluster.rows.awaitOn(cluster.originalPrimary, cluster.replica1, cluster.replica2);
             assertThat(acknowledged.join()).isFalse();
-            assertThat(List.of(s.a, s.b, s.c))
+            assertThat(List.of(cluster.originalPrimary, cluster.replica1, cluster.replica2))
                     .noneMatch(server -> ServerInspector.of(server).hasRow(-1));
         }
     }
@@ -84,29 +87,30 @@ class ReturningServersIT {
     // https://github.com/MariaDB/server/pull/3099 (MDEV-33465)
     @Test
     void aPrimaryThatTruncatedAReplicatedCommitIsDiagnosed() {
-        try (ThreeServers s = ThreeServers.lossless(MARIADB_11_4, TRUNCATING)) {
-            s.fixture.operator().disableRecoveries();
-            s.b.execute("SET GLOBAL rpl_semi_sync_slave_enabled = OFF");
-            s.c.execute("SET GLOBAL rpl_semi_sync_slave_enabled = OFF");
-            CompletableFuture<Boolean> acknowledged = blockCommit(s);
-            for (SandboxServer replica : List.of(s.b, s.c)) {
+        try (ThreeServerFixture cluster =
+                ThreeServerFixture.withLosslessSemiSync(MARIADB_11_4, TRUNCATE_AFTER_CRASH_OPTIONS)) {
+            cluster.fixture.operator().disableRecoveries();
+            cluster.replica1.execute("SET GLOBAL rpl_semi_sync_slave_enabled = OFF");
+            cluster.replica2.execute("SET GLOBAL rpl_semi_sync_slave_enabled = OFF");
+            CompletableFuture<Boolean> acknowledged = blockCommit(cluster);
+            for (SandboxServer replica : List.of(cluster.replica1, cluster.replica2)) {
                 replica.replication().start();
                 waiting(replica + " has the commit")
                         .until(() -> ServerInspector.of(replica).hasRow(-1));
             }
-            s.a.kill();
+            cluster.originalPrimary.kill();
             assertThat(acknowledged.join()).isFalse();
             // Because they are stopped meanwhile, the replicas take the new transaction for the old one with the same
             // GTID and report no error.
-            s.fixture.stopReplicas(List.of(s.b, s.c));
+            cluster.fixture.stopReplicas(List.of(cluster.replica1, cluster.replica2));
 
-            s.a.start();
-            s.rows.write(s.a, 5);
-            s.b.replication().start();
-            s.c.replication().start();
+            cluster.originalPrimary.start();
+            cluster.rows.write(cluster.originalPrimary, 5);
+            cluster.replica1.replication().start();
+            cluster.replica2.replication().start();
 
-            assertThat(ServerInspector.of(s.a).hasRow(-1)).isFalse();
-            s.fixture.awaitDiagnosis(s.a, "MasterIdentityChanged", "");
+            assertThat(ServerInspector.of(cluster.originalPrimary).hasRow(-1)).isFalse();
+            cluster.fixture.awaitDiagnosis(cluster.originalPrimary, "MasterIdentityChanged", "");
         }
     }
 
@@ -114,41 +118,43 @@ class ReturningServersIT {
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_4", "MARIADB_11_4"})
     void aCommitThatWaitsDuringAForcedFailoverIsNotAcknowledgedOrRejoined(ServerDistribution distribution) {
-        try (ThreeServers s = ThreeServers.lossless(distribution)) {
-            CompletableFuture<Boolean> acknowledged = blockCommit(s);
+        try (ThreeServerFixture cluster = ThreeServerFixture.withLosslessSemiSync(distribution)) {
+            CompletableFuture<Boolean> acknowledged = blockCommit(cluster);
 
-            s.fixture.operator().command("force-master-failover/" + path(s.a));
+            cluster.fixture.operator().command("force-master-failover/" + path(cluster.originalPrimary));
 
-            RecoveryRecord recovery = s.fixture.awaitRecovery();
-            SandboxServer promoted = s.fixture.server(recovery.successor().orElseThrow());
-            s.rows.assertOn(promoted);
-            waiting("the old primary is read-only").until(s.a::isSeenReadOnly);
+            RecoveryRecord recovery = cluster.fixture.awaitRecovery();
+            SandboxServer promoted = cluster.fixture.server(recovery.successor().orElseThrow());
+            cluster.rows.assertOn(promoted);
+            waiting("the old primary is read-only").until(cluster.originalPrimary::isSeenReadOnly);
             boolean isOnSuccessor = ServerInspector.of(promoted).hasRow(-1);
             assertThat(acknowledged.orTimeout(100, TimeUnit.SECONDS).join() && !isOnSuccessor)
                     .as("the commit was acknowledged but is missing on the successor")
                     .isFalse();
-            assertCode(s.fixture.operator().read("rejoin/" + path(s.a)), isOnSuccessor ? "OK" : "ERROR");
+            assertCode(
+                    cluster.fixture.operator().read("rejoin/" + path(cluster.originalPrimary)),
+                    isOnSuccessor ? "OK" : "ERROR");
         }
     }
 
     // https://github.com/signal18/replication-manager/issues/306
     @Test
     void aFailoverToAStaleReplicaAfterAFullOutageIsUnsuccessful() {
-        try (ThreeServers s = ThreeServers.lossless(MARIADB_11_4)) {
-            s.c.kill();
-            s.rows.write(s.a, 20);
-            s.rows.awaitOn(s.b);
-            s.fixture.awaitProbeRounds(3);
-            s.b.kill();
-            s.a.kill();
-            s.fixture.awaitDiagnosis(s.a, "DeadMasterAndReplicas", "");
+        try (ThreeServerFixture cluster = ThreeServerFixture.withLosslessSemiSync(MARIADB_11_4)) {
+            cluster.replica2.kill();
+            cluster.rows.write(cluster.originalPrimary, 20);
+            cluster.rows.awaitOn(cluster.replica1);
+            cluster.fixture.awaitProbeRounds(3);
+            cluster.replica1.kill();
+            cluster.originalPrimary.kill();
+            cluster.fixture.awaitDiagnosis(cluster.originalPrimary, "DeadMasterAndReplicas", "");
 
-            s.c.start();
+            cluster.replica2.start();
 
-            RecoveryRecord recovery = s.fixture.awaitRecovery();
-            assertThat(s.rows.areOn(s.c)).isFalse();
+            RecoveryRecord recovery = cluster.fixture.awaitRecovery();
+            assertThat(cluster.rows.areOn(cluster.replica2)).isFalse();
             assertThat(isSuccessful(recovery))
-                    .as("%s", s.fixture.steps(recovery))
+                    .as("%s", cluster.fixture.steps(recovery))
                     .isFalse();
         }
     }
@@ -156,22 +162,22 @@ class ReturningServersIT {
     // https://github.com/signal18/replication-manager/issues/1696
     @Test
     void aFailoverToAReplicaThatLostItsRelayLogsIsUnsuccessful() {
-        try (ThreeServers s = ThreeServers.of(MYSQL_8_0)) {
-            s.c.kill();
-            s.b.execute("STOP REPLICA SQL_THREAD");
-            s.rows.write(s.a, 20);
-            awaitReceived(s.b, s.a);
-            s.fixture.awaitProbeRounds(3);
-            s.b.kill();
-            s.a.kill();
-            s.fixture.awaitDiagnosis(s.a, "DeadMasterAndReplicas", "");
+        try (ThreeServerFixture cluster = ThreeServerFixture.of(MYSQL_8_0)) {
+            cluster.replica2.kill();
+            cluster.replica1.execute("STOP REPLICA SQL_THREAD");
+            cluster.rows.write(cluster.originalPrimary, 20);
+            awaitReceived(cluster.replica1, cluster.originalPrimary);
+            cluster.fixture.awaitProbeRounds(3);
+            cluster.replica1.kill();
+            cluster.originalPrimary.kill();
+            cluster.fixture.awaitDiagnosis(cluster.originalPrimary, "DeadMasterAndReplicas", "");
 
-            s.b.start();
+            cluster.replica1.start();
 
-            RecoveryRecord recovery = s.fixture.awaitRecovery();
-            assertThat(s.rows.areOn(s.b)).isFalse();
+            RecoveryRecord recovery = cluster.fixture.awaitRecovery();
+            assertThat(cluster.rows.areOn(cluster.replica1)).isFalse();
             assertThat(isSuccessful(recovery))
-                    .as("%s", s.fixture.steps(recovery))
+                    .as("%s", cluster.fixture.steps(recovery))
                     .isFalse();
         }
     }
@@ -179,7 +185,7 @@ class ReturningServersIT {
     // https://github.com/signal18/replication-manager/issues/1696, with the report's two servers
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void theOnlyReplicaLosesItsRelayLogsAndTheLossIsRecorded(boolean isSemiSync) {
+    void recordsTheLossWhenTheOnlyReplicaLosesItsRelayLogs(boolean isSemiSync) {
         try (FailoverFixture fixture = FailoverFixture.start(
                 MARIADB_11_4,
                 builder -> (isSemiSync ? builder.with(LosslessSemiSync.options(MARIADB_11_4)) : builder).replicas(1),
@@ -213,18 +219,18 @@ class ReturningServersIT {
     // https://github.com/signal18/replication-manager/issues/145
     @Test
     void aReplicaThatWasDownDuringTheFailoverRejoinsTheSuccessor() {
-        try (ThreeServers s = ThreeServers.of(MARIADB_11_4)) {
-            s.b.kill();
-            s.rows.write(s.a, 5);
-            s.rows.awaitOn(s.c);
-            s.rows.write(s.failOver(s.a), 5);
+        try (ThreeServerFixture cluster = ThreeServerFixture.of(MARIADB_11_4)) {
+            cluster.replica1.kill();
+            cluster.rows.write(cluster.originalPrimary, 5);
+            cluster.rows.awaitOn(cluster.replica2);
+            cluster.rows.write(cluster.failOver(cluster.originalPrimary), 5);
 
-            assertCode(s.startAndRejoin(s.b), "OK");
-            assertCode(s.startAndRejoin(s.a), "OK");
+            assertCode(cluster.startAndRejoin(cluster.replica1), "OK");
+            assertCode(cluster.startAndRejoin(cluster.originalPrimary), "OK");
 
-            s.rows.awaitOn(s.a, s.b);
-            assertThat(s.b.replication().source()).contains(s.c.key());
-            assertThat(s.fixture.writable()).containsExactly(s.c);
+            cluster.rows.awaitOn(cluster.originalPrimary, cluster.replica1);
+            assertThat(cluster.replica1.replication().source()).contains(cluster.replica2.key());
+            assertThat(cluster.fixture.writableServers()).containsExactly(cluster.replica2);
         }
     }
 
@@ -232,19 +238,19 @@ class ReturningServersIT {
     @ParameterizedTest
     @EnumSource(names = {"MARIADB_10_11", "MARIADB_11_4"})
     void theFirstPrimaryRejoinsAfterTwoFailovers(ServerDistribution distribution) {
-        try (ThreeServers s = ThreeServers.of(distribution)) {
-            SandboxServer second = s.failOver(s.a);
-            SandboxServer third = s.otherReplica(second);
-            s.rows.write(second, 5);
-            s.rows.awaitOn(third);
-            s.fixture.awaitHealthy(second, 1);
-            s.rows.write(s.failOver(second), 5);
+        try (ThreeServerFixture cluster = ThreeServerFixture.of(distribution)) {
+            SandboxServer secondPrimary = cluster.failOver(cluster.originalPrimary);
+            SandboxServer thirdPrimary = cluster.otherReplica(secondPrimary);
+            cluster.rows.write(secondPrimary, 5);
+            cluster.rows.awaitOn(thirdPrimary);
+            cluster.fixture.awaitHealthy(secondPrimary, 1);
+            cluster.rows.write(cluster.failOver(secondPrimary), 5);
 
-            assertCode(s.startAndRejoin(s.a), "OK");
-            assertCode(s.startAndRejoin(second), "OK");
+            assertCode(cluster.startAndRejoin(cluster.originalPrimary), "OK");
+            assertCode(cluster.startAndRejoin(secondPrimary), "OK");
 
-            s.rows.awaitOn(s.a, second);
-            assertThat(s.fixture.writable()).containsExactly(third);
+            cluster.rows.awaitOn(cluster.originalPrimary, secondPrimary);
+            assertThat(cluster.fixture.writableServers()).containsExactly(thirdPrimary);
         }
     }
 
@@ -252,63 +258,67 @@ class ReturningServersIT {
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_0", "MARIADB_11_4"})
     void aReplicaMovedBelowASourceThatIsBehindItAppliesNothingTwice(ServerDistribution distribution) {
-        try (ThreeServers s = ThreeServers.of(distribution)) {
-            stopReceiving(s.b);
-            s.rows.write(s.a, 20);
-            s.rows.awaitOn(s.c);
-            s.fixture.awaitProbeRounds(2);
+        try (ThreeServerFixture cluster = ThreeServerFixture.of(distribution)) {
+            stopReceiving(cluster.replica1);
+            cluster.rows.write(cluster.originalPrimary, 20);
+            cluster.rows.awaitOn(cluster.replica2);
+            cluster.fixture.awaitProbeRounds(2);
 
-            JsonNode answer = s.fixture.operator().read("relocate/" + path(s.c) + "/" + path(s.b));
+            JsonNode response = cluster.fixture
+                    .operator()
+                    .read("relocate/" + path(cluster.replica2) + "/" + path(cluster.replica1));
 
-            SandboxServer source = answer.path("Code").asText().equals("OK") ? s.b : s.a;
-            assertThat(s.c.replication().source()).contains(source.key());
-            s.b.replication().start();
-            s.rows.write(s.a, 5);
-            s.rows.awaitOn(s.b, s.c);
+            SandboxServer source =
+                    response.path("Code").asText().equals("OK") ? cluster.replica1 : cluster.originalPrimary;
+            assertThat(cluster.replica2.replication().source()).contains(source.key());
+            cluster.replica1.replication().start();
+            cluster.rows.write(cluster.originalPrimary, 5);
+            cluster.rows.awaitOn(cluster.replica1, cluster.replica2);
         }
     }
 
     // https://github.com/cybozu-go/moco/issues/419
     @Test
     void aShortDisconnectionMakesNoReplicaErrant() {
-        try (ThreeServers s = ThreeServers.of(MYSQL_8_0, TopologyBuilder::behindLinks)) {
-            StallableLink link = s.a.link().orElseThrow();
-            s.fixture.awaitProbeRounds(2);
+        try (ThreeServerFixture cluster = ThreeServerFixture.of(MYSQL_8_0, TopologyBuilder::behindLinks)) {
+            StallableLink link = cluster.originalPrimary.link().orElseThrow();
+            cluster.fixture.awaitProbeRounds(2);
             // The replicas get ahead of the last probe of the primary.
             link.reject("quorate");
-            s.rows.write(s.a, 20);
-            s.rows.awaitOn(s.b, s.c);
-            s.fixture.awaitProbeRounds(2);
-            assertThat(s.readiness(s.a).findValuesAsText("kind")).doesNotContain("last_resort");
+            cluster.rows.write(cluster.originalPrimary, 20);
+            cluster.rows.awaitOn(cluster.replica1, cluster.replica2);
+            cluster.fixture.awaitProbeRounds(2);
+            assertThat(cluster.readiness(cluster.originalPrimary).findValuesAsText("kind"))
+                    .doesNotContain("last_resort");
             link.resume();
-            s.fixture.awaitHealthy(s.a, 2);
+            cluster.fixture.awaitHealthy(cluster.originalPrimary, 2);
 
-            s.fixture.assertNothingWasDone();
-            s.takeOver(s.a, s.b);
-            s.rows.write(s.b, 5);
-            s.rows.awaitOn(s.a, s.c);
+            cluster.fixture.assertNothingWasDone();
+            cluster.takeOver(cluster.originalPrimary, cluster.replica1);
+            cluster.rows.write(cluster.replica1, 5);
+            cluster.rows.awaitOn(cluster.originalPrimary, cluster.replica2);
         }
     }
 
     /** Stops both I/O threads, and returns when the insertion of -1 waits for their acknowledgement. */
-    private static CompletableFuture<Boolean> blockCommit(ThreeServers s) {
-        stopReceiving(s.b);
-        stopReceiving(s.c);
+    private static CompletableFuture<Boolean> blockCommit(ThreeServerFixture cluster) {
+        stopReceiving(cluster.replica1);
+        stopReceiving(cluster.replica2);
         CompletableFuture<Boolean> acknowledged = new CompletableFuture<>();
         Thread client = new Thread(() -> {
-            try (Connection connection = s.a.connect();
+            try (Connection connection = cluster.originalPrimary.connect();
                     Statement statement = connection.createStatement()) {
                 statement.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (-1)");
                 acknowledged.complete(true);
-            } catch (SQLException noAnswer) {
+            } catch (SQLException notAcknowledged) {
                 acknowledged.complete(false);
             }
         });
         client.setDaemon(true);
         client.start();
         waiting("the commit waits for a semi-sync acknowledgement")
-                .until(() -> s.a.queryOne(
-                                "SELECT id FROM information_schema.processlist WHERE state LIKE '%semi-sync ACK%'")
+                .until(() -> cluster.originalPrimary
+                        .queryOne("SELECT id FROM information_schema.processlist WHERE state LIKE '%semi-sync ACK%'")
                         .isPresent());
         return acknowledged;
     }

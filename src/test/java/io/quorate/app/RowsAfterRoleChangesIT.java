@@ -2,8 +2,8 @@ package io.quorate.app;
 
 import static io.quorate.app.FailoverFixture.stopReceiving;
 import static io.quorate.app.FailoverFixture.waiting;
-import static io.quorate.app.ThreeServers.assertCode;
-import static io.quorate.app.ThreeServers.purgeBinaryLogs;
+import static io.quorate.app.ThreeServerFixture.assertCode;
+import static io.quorate.app.ThreeServerFixture.purgeBinaryLogs;
 import static io.quorate.sandbox.ServerDistribution.MARIADB_11_4;
 import static io.quorate.sandbox.ServerDistribution.MYSQL_8_0;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -30,41 +30,42 @@ class RowsAfterRoleChangesIT {
     // https://github.com/signal18/replication-manager/issues/10
     @Test
     void losesNoRowsWhenEachServerHasItsOwnGtidDomain() {
-        try (ThreeServers s = ThreeServers.of(MARIADB_11_4)) {
-            s.a.execute("SET GLOBAL gtid_domain_id = 1");
-            s.b.execute("SET GLOBAL gtid_domain_id = 2");
-            s.c.execute("SET GLOBAL gtid_domain_id = 3");
-            s.rows.write(s.a, 5);
-            s.takeOver(s.a, s.b);
-            s.rows.write(s.b, 5);
-            s.fixture.awaitHealthy(s.b, 2);
-            s.takeOver(s.b, s.c);
-            s.rows.write(s.c, 5);
-            s.rows.awaitOn(s.a, s.b);
-            s.fixture.awaitHealthy(s.c, 2);
+        try (ThreeServerFixture cluster = ThreeServerFixture.of(MARIADB_11_4)) {
+            cluster.originalPrimary.execute("SET GLOBAL gtid_domain_id = 1");
+            cluster.replica1.execute("SET GLOBAL gtid_domain_id = 2");
+            cluster.replica2.execute("SET GLOBAL gtid_domain_id = 3");
+            cluster.rows.write(cluster.originalPrimary, 5);
+            cluster.takeOver(cluster.originalPrimary, cluster.replica1);
+            cluster.rows.write(cluster.replica1, 5);
+            cluster.fixture.awaitHealthy(cluster.replica1, 2);
+            cluster.takeOver(cluster.replica1, cluster.replica2);
+            cluster.rows.write(cluster.replica2, 5);
+            cluster.rows.awaitOn(cluster.originalPrimary, cluster.replica1);
+            cluster.fixture.awaitHealthy(cluster.replica2, 2);
 
-            s.rows.write(s.failOver(s.c), 5);
+            cluster.rows.write(cluster.failOver(cluster.replica2), 5);
 
-            s.rows.awaitOn(s.a, s.b);
+            cluster.rows.awaitOn(cluster.originalPrimary, cluster.replica1);
         }
     }
 
     // https://jira.mariadb.org/browse/MDEV-20122
     @Test
     void aLocalTransactionUnderCurrentPosSkipsNoRows() {
-        try (ThreeServers s = ThreeServers.of(MARIADB_11_4, builder -> builder.with("gtid-strict-mode=OFF"))) {
-            for (SandboxServer replica : List.of(s.b, s.c)) {
+        try (ThreeServerFixture cluster =
+                ThreeServerFixture.of(MARIADB_11_4, builder -> builder.with("gtid-strict-mode=OFF"))) {
+            for (SandboxServer replica : List.of(cluster.replica1, cluster.replica2)) {
                 replica.execute("STOP SLAVE", "CHANGE MASTER TO MASTER_USE_GTID = current_pos", "START SLAVE");
             }
-            s.rows.write(s.a, 5);
-            s.rows.awaitOn(s.b, s.c);
-            s.c.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (-1)");
-            s.fixture.awaitProbeRounds(2);
+            cluster.rows.write(cluster.originalPrimary, 5);
+            cluster.rows.awaitOn(cluster.replica1, cluster.replica2);
+            cluster.replica2.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (-1)");
+            cluster.fixture.awaitProbeRounds(2);
 
-            RecoveryRecord recovery = s.kill(s.a);
+            RecoveryRecord recovery = cluster.killAndAwaitRecovery(cluster.originalPrimary);
 
-            s.rows.write(s.fixture.assertThatRecovery(recovery).promoted(), 5);
-            s.rows.awaitOn(s.b, s.c);
+            cluster.rows.write(cluster.fixture.assertThatRecovery(recovery).promoted(), 5);
+            cluster.rows.awaitOn(cluster.replica1, cluster.replica2);
         }
     }
 
@@ -72,21 +73,21 @@ class RowsAfterRoleChangesIT {
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_0", "MARIADB_11_4"})
     void aPreparedXaTransactionCommitsAfterATakeoverAndAFailover(ServerDistribution distribution) {
-        try (ThreeServers s = ThreeServers.of(distribution)) {
-            s.a.execute(
+        try (ThreeServerFixture cluster = ThreeServerFixture.of(distribution)) {
+            cluster.originalPrimary.execute(
                     "XA START 'x'", "INSERT INTO " + WriteLoad.TABLE + " VALUES (-1)", "XA END 'x'", "XA PREPARE 'x'");
-            s.rows.write(s.a, 5);
-            s.takeOver(s.a, s.b);
-            s.rows.write(s.b, 5);
-            s.rows.awaitOn(s.a, s.c);
-            s.fixture.awaitHealthy(s.b, 2);
+            cluster.rows.write(cluster.originalPrimary, 5);
+            cluster.takeOver(cluster.originalPrimary, cluster.replica1);
+            cluster.rows.write(cluster.replica1, 5);
+            cluster.rows.awaitOn(cluster.originalPrimary, cluster.replica2);
+            cluster.fixture.awaitHealthy(cluster.replica1, 2);
 
-            SandboxServer promoted = s.failOver(s.b);
+            SandboxServer promoted = cluster.failOver(cluster.replica1);
 
             promoted.execute("XA COMMIT 'x'");
-            s.rows.write(promoted, 5);
-            s.rows.awaitOn(s.a, s.c);
-            assertThat(List.of(s.a, s.c))
+            cluster.rows.write(promoted, 5);
+            cluster.rows.awaitOn(cluster.originalPrimary, cluster.replica2);
+            assertThat(List.of(cluster.originalPrimary, cluster.replica2))
                     .allMatch(server -> ServerInspector.of(server).hasRow(-1));
         }
     }
@@ -94,117 +95,123 @@ class RowsAfterRoleChangesIT {
     // https://github.com/signal18/replication-manager/issues/788
     @Test
     void aPrivilegedWriterLeavesNoExtraRowsOnTheOldPrimary() {
-        try (ThreeServers s = ThreeServers.of(MYSQL_8_0)) {
-            CompletableFuture<Integer> acknowledged = CompletableFuture.supplyAsync(() -> writeUntilRefused(s.a));
-            waiting("the root account's rows reach the replica").until(() -> ServerInspector.of(s.b).hasRow(-10));
+        try (ThreeServerFixture cluster = ThreeServerFixture.of(MYSQL_8_0)) {
+            CompletableFuture<Integer> acknowledged =
+                    CompletableFuture.supplyAsync(() -> writeUntilRefused(cluster.originalPrimary));
+            waiting("the root account's rows reach the replica")
+                    .until(() -> ServerInspector.of(cluster.replica1).hasRow(-10));
 
-            s.takeOver(s.a, s.b);
+            cluster.takeOver(cluster.originalPrimary, cluster.replica1);
 
-            int last = acknowledged.orTimeout(100, TimeUnit.SECONDS).join();
-            assertThat(ServerInspector.of(s.b).rowsUpTo(-1)).isGreaterThanOrEqualTo(last);
-            s.rows.write(s.b, 5);
-            s.rows.awaitOn(s.a, s.c);
-            assertThat(ServerInspector.of(s.a).rowsUpTo(-1))
-                    .isEqualTo(ServerInspector.of(s.b).rowsUpTo(-1));
+            int acknowledgedRows = acknowledged.orTimeout(100, TimeUnit.SECONDS).join();
+            assertThat(ServerInspector.of(cluster.replica1).countRowsUpTo(-1)).isGreaterThanOrEqualTo(acknowledgedRows);
+            cluster.rows.write(cluster.replica1, 5);
+            cluster.rows.awaitOn(cluster.originalPrimary, cluster.replica2);
+            assertThat(ServerInspector.of(cluster.originalPrimary).countRowsUpTo(-1))
+                    .isEqualTo(ServerInspector.of(cluster.replica1).countRowsUpTo(-1));
         }
     }
 
     // https://github.com/signal18/replication-manager/issues/284
     @Test
-    void aTargetThatPurgedAnErrantTransactionDoesNotTakeOver() {
-        try (ThreeServers s = ThreeServers.of(MYSQL_8_0)) {
-            s.b.execute("SET GLOBAL super_read_only = OFF", "FLUSH PRIVILEGES");
-            purgeBinaryLogs(s.b);
-            s.fixture.awaitProbeRounds(2);
+    void refusesATakeoverIfTheTargetPurgedAnErrantTransaction() {
+        try (ThreeServerFixture cluster = ThreeServerFixture.of(MYSQL_8_0)) {
+            cluster.replica1.execute("SET GLOBAL super_read_only = OFF", "FLUSH PRIVILEGES");
+            purgeBinaryLogs(cluster.replica1);
+            cluster.fixture.awaitProbeRounds(2);
 
-            assertCode(s.requestTakeover(s.a, s.b), "ERROR");
+            assertCode(cluster.requestTakeover(cluster.originalPrimary, cluster.replica1), "ERROR");
 
-            assertThat(s.fixture.writable()).containsExactly(s.a);
-            s.rows.write(s.a, 5);
-            s.rows.awaitOn(s.b, s.c);
+            assertThat(cluster.fixture.writableServers()).containsExactly(cluster.originalPrimary);
+            cluster.rows.write(cluster.originalPrimary, 5);
+            cluster.rows.awaitOn(cluster.replica1, cluster.replica2);
         }
     }
 
     // https://github.com/cybozu-go/moco/issues/370
     @Test
-    void aFailoverFollowsATakeoverWithNothingRetrievedInBetween() {
-        try (ThreeServers s = ThreeServers.of(MYSQL_8_0)) {
-            s.takeOver(s.a, s.b);
-            assertThat(s.a.replication().status("Retrieved_Gtid_Set").orElse(""))
+    void failsOverRightAfterATakeoverWhileRetrievedGtidSetIsEmpty() {
+        try (ThreeServerFixture cluster = ThreeServerFixture.of(MYSQL_8_0)) {
+            cluster.takeOver(cluster.originalPrimary, cluster.replica1);
+            assertThat(cluster.originalPrimary
+                            .replication()
+                            .status("Retrieved_Gtid_Set")
+                            .orElse(""))
                     .isEmpty();
 
-            s.rows.write(s.failOver(s.b), 5);
+            cluster.rows.write(cluster.failOver(cluster.replica1), 5);
 
-            s.rows.awaitOn(s.a, s.c);
+            cluster.rows.awaitOn(cluster.originalPrimary, cluster.replica2);
         }
     }
 
     // https://github.com/vitessio/vitess/issues/16724
     @Test
     void rowsOfAnEarlierPrimaryThatOneReplicaLacksAreNotErrant() {
-        try (ThreeServers s = ThreeServers.of(MYSQL_8_0)) {
-            s.fixture.setPromotionRule("replica2", PromotionRule.PREFER);
-            s.takeOver(s.a, s.b);
-            s.fixture.awaitHealthy(s.b, 2);
-            stopReceiving(s.c);
-            s.rows.write(s.b, 10);
-            s.rows.awaitOn(s.a);
-            s.takeOver(s.b, s.a);
-            s.rows.write(s.a, 10);
-            s.rows.awaitOn(s.b);
-            assertThat(s.rows.areOn(s.c)).isFalse();
+        try (ThreeServerFixture cluster = ThreeServerFixture.of(MYSQL_8_0)) {
+            cluster.fixture.setPromotionRule("replica2", PromotionRule.PREFER);
+            cluster.takeOver(cluster.originalPrimary, cluster.replica1);
+            cluster.fixture.awaitHealthy(cluster.replica1, 2);
+            stopReceiving(cluster.replica2);
+            cluster.rows.write(cluster.replica1, 10);
+            cluster.rows.awaitOn(cluster.originalPrimary);
+            cluster.takeOver(cluster.replica1, cluster.originalPrimary);
+            cluster.rows.write(cluster.originalPrimary, 10);
+            cluster.rows.awaitOn(cluster.replica1);
+            assertThat(cluster.rows.areOn(cluster.replica2)).isFalse();
 
-            assertThat(s.failOver(s.a)).isSameAs(s.c);
+            assertThat(cluster.failOver(cluster.originalPrimary)).isSameAs(cluster.replica2);
 
-            s.rows.write(s.c, 5);
-            s.rows.awaitOn(s.b, s.c);
+            cluster.rows.write(cluster.replica2, 5);
+            cluster.rows.awaitOn(cluster.replica1, cluster.replica2);
         }
     }
 
     // https://github.com/vitessio/vitess/issues/20078
     @Test
-    void aFormerPrimaryThatIsWritableAgainFollowsTheSuccessorAndIsReported() {
-        try (ThreeServers s = ThreeServers.of(MYSQL_8_0)) {
-            s.fixture.setPromotionRule("replica2", PromotionRule.PREFER);
-            s.takeOver(s.a, s.b);
-            s.fixture.awaitHealthy(s.b, 2);
-            s.a.execute("SET GLOBAL read_only = OFF");
-            s.fixture.awaitDiagnosis(s.a, "WriteableReplica", "");
+    void aWritableFormerPrimaryIsReportedAndRepointedByTheNextFailover() {
+        try (ThreeServerFixture cluster = ThreeServerFixture.of(MYSQL_8_0)) {
+            cluster.fixture.setPromotionRule("replica2", PromotionRule.PREFER);
+            cluster.takeOver(cluster.originalPrimary, cluster.replica1);
+            cluster.fixture.awaitHealthy(cluster.replica1, 2);
+            cluster.originalPrimary.execute("SET GLOBAL read_only = OFF");
+            cluster.fixture.awaitDiagnosis(cluster.originalPrimary, "WriteableReplica", "");
 
-            SandboxServer promoted = s.failOver(s.b);
+            SandboxServer promoted = cluster.failOver(cluster.replica1);
 
-            s.rows.write(promoted, 5);
-            s.rows.awaitOn(s.a, s.c);
-            s.fixture.awaitHealthy(promoted, 1);
-            s.fixture.awaitDiagnosis(s.a, "WriteableReplica", "");
+            cluster.rows.write(promoted, 5);
+            cluster.rows.awaitOn(cluster.originalPrimary, cluster.replica2);
+            cluster.fixture.awaitHealthy(promoted, 1);
+            cluster.fixture.awaitDiagnosis(cluster.originalPrimary, "WriteableReplica", "");
         }
     }
 
     // https://github.com/vitessio/vitess/issues/19261
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_0", "MARIADB_11_4"})
-    void rowsThatOnlyAReplicaWithoutAutoPositioningHasSurvive(ServerDistribution distribution) {
-        try (ThreeServers s = ThreeServers.of(distribution)) {
-            s.fixture.setPromotionRule("replica2", PromotionRule.PREFER);
-            s.b.execute(
+    void losesNoRowsWhenTheMostAdvancedReplicaLacksAutoPositioning(ServerDistribution distribution) {
+        try (ThreeServerFixture cluster = ThreeServerFixture.of(distribution)) {
+            cluster.fixture.setPromotionRule("replica2", PromotionRule.PREFER);
+            cluster.replica1.execute(
                     "STOP SLAVE",
                     "CHANGE MASTER TO "
                             + (distribution.isMariaDb() ? "MASTER_USE_GTID = no" : "MASTER_AUTO_POSITION = 0"),
                     "START SLAVE");
-            stopReceiving(s.c);
-            s.rows.write(s.a, 20);
-            s.rows.awaitOn(s.b);
-            s.fixture.awaitProbeRounds(2);
+            stopReceiving(cluster.replica2);
+            cluster.rows.write(cluster.originalPrimary, 20);
+            cluster.rows.awaitOn(cluster.replica1);
+            cluster.fixture.awaitProbeRounds(2);
 
-            RecoveryRecord recovery = s.kill(s.a);
+            RecoveryRecord recovery = cluster.killAndAwaitRecovery(cluster.originalPrimary);
 
-            SandboxServer promoted = s.fixture.assertThatRecovery(recovery).promoted();
-            s.rows.assertOn(promoted);
-            s.rows.write(promoted, 5);
-            SandboxServer other = s.otherReplica(promoted);
+            SandboxServer promoted =
+                    cluster.fixture.assertThatRecovery(recovery).promoted();
+            cluster.rows.assertOn(promoted);
+            cluster.rows.write(promoted, 5);
+            SandboxServer other = cluster.otherReplica(promoted);
             if (!recovery.result().orElseThrow().lostReplicas().contains(other.key())) {
                 other.replication().start();
-                s.rows.awaitOn(other);
+                cluster.rows.awaitOn(other);
             }
         }
     }
@@ -212,21 +219,24 @@ class RowsAfterRoleChangesIT {
     // https://github.com/vitessio/vitess/issues/20199
     @Test
     void losesNoRowsWhenBothReplicasHaveErrantTransactions() {
-        try (ThreeServers s = ThreeServers.of(MYSQL_8_0)) {
-            s.fixture.setPromotionRule("replica2", PromotionRule.PREFER);
-            s.b.execute("SET GLOBAL super_read_only = OFF", "INSERT INTO " + WriteLoad.TABLE + " VALUES (-1)");
-            s.c.execute("SET GLOBAL super_read_only = OFF", "INSERT INTO " + WriteLoad.TABLE + " VALUES (-2)");
-            stopReceiving(s.c);
-            s.rows.write(s.a, 20);
-            s.rows.awaitOn(s.b);
-            s.fixture.awaitProbeRounds(2);
-            assertThat(s.readiness(s.a).findValuesAsText("kind")).contains("last_resort");
+        try (ThreeServerFixture cluster = ThreeServerFixture.of(MYSQL_8_0)) {
+            cluster.fixture.setPromotionRule("replica2", PromotionRule.PREFER);
+            cluster.replica1.execute(
+                    "SET GLOBAL super_read_only = OFF", "INSERT INTO " + WriteLoad.TABLE + " VALUES (-1)");
+            cluster.replica2.execute(
+                    "SET GLOBAL super_read_only = OFF", "INSERT INTO " + WriteLoad.TABLE + " VALUES (-2)");
+            stopReceiving(cluster.replica2);
+            cluster.rows.write(cluster.originalPrimary, 20);
+            cluster.rows.awaitOn(cluster.replica1);
+            cluster.fixture.awaitProbeRounds(2);
+            assertThat(cluster.readiness(cluster.originalPrimary).findValuesAsText("kind"))
+                    .contains("last_resort");
 
-            SandboxServer promoted = s.failOver(s.a);
+            SandboxServer promoted = cluster.failOver(cluster.originalPrimary);
 
-            assertThat(s.fixture.writable()).containsExactly(promoted);
-            assertThat(ServerInspector.of(s.b).hasRow(-1)).isTrue();
-            assertThat(ServerInspector.of(s.c).hasRow(-2)).isTrue();
+            assertThat(cluster.fixture.writableServers()).containsExactly(promoted);
+            assertThat(ServerInspector.of(cluster.replica1).hasRow(-1)).isTrue();
+            assertThat(ServerInspector.of(cluster.replica2).hasRow(-2)).isTrue();
         }
     }
 

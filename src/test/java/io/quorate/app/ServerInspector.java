@@ -22,12 +22,12 @@ final class ServerInspector {
     }
 
     /** The transactions that the server has executed or has in its relay log. */
-    GtidSet received() {
+    GtidSet receivedGtids() {
         String column = isMariaDb ? "Gtid_IO_Pos" : "Retrieved_Gtid_Set";
-        return GtidSet.parse(server.replication().status(column).orElse("")).union(executed());
+        return GtidSet.parse(server.replication().status(column).orElse("")).union(executedGtids());
     }
 
-    GtidSet executed() {
+    GtidSet executedGtids() {
         return GtidSet.parse(server.replication().position());
     }
 
@@ -42,7 +42,7 @@ final class ServerInspector {
                 .map(column ->
                         column + "=" + server.replication().status(column).orElse("-"))
                 .collect(Collectors.joining(", "));
-        return server + " from " + server.replication().source() + ": " + status + ", has " + received();
+        return server + " from " + server.replication().source() + ": " + status + ", has " + receivedGtids();
     }
 
     boolean isReadOnly() {
@@ -57,13 +57,13 @@ final class ServerInspector {
     }
 
     /** Counts the {@link WriteLoad} rows with an ID up to the given ID. */
-    long rowsUpTo(long number) {
-        return Long.parseLong(server.queryOne("SELECT COUNT(*) FROM " + WriteLoad.TABLE + " WHERE id <= " + number)
+    long countRowsUpTo(long id) {
+        return Long.parseLong(server.queryOne("SELECT COUNT(*) FROM " + WriteLoad.TABLE + " WHERE id <= " + id)
                 .orElseThrow());
     }
 
-    boolean hasRow(long number) {
-        return server.queryOne("SELECT id FROM " + WriteLoad.TABLE + " WHERE id = " + number)
+    boolean hasRow(long id) {
+        return server.queryOne("SELECT id FROM " + WriteLoad.TABLE + " WHERE id = " + id)
                 .isPresent();
     }
 }

@@ -32,14 +32,15 @@ class ServerOperationsIT {
 
     private static void checkStopAndStart(RelocationFixture fixture) {
         SandboxServer replica = fixture.server("replica1");
-        List<String> statements = texts(fixture.command("restart-replica-statements/%s?q=SELECT%%201", "replica1"));
+        List<String> statements =
+                detailStrings(fixture.command("restart-replica-statements/%s?q=SELECT%%201", "replica1"));
         assertThat(statements).hasSize(5).contains("SELECT 1;").allMatch(text -> text.endsWith(";"));
         JsonNode stopped = fixture.command("stop-slave/%s", "replica1");
         assertThat(replica.replication().isRunning()).isFalse();
         assertThat(stopped.path("Details").path("Slave_SQL_Running").asBoolean())
                 .isFalse();
         assertThat(stopped.path("Details").path("Key").path("Port").asInt()).isEqualTo(replica.port());
-        assertThat(texts(fixture.command("restart-slave-statements/%s?q=SELECT%%201", "replica1")))
+        assertThat(detailStrings(fixture.command("restart-slave-statements/%s?q=SELECT%%201", "replica1")))
                 .containsExactly("SELECT 1;");
         if (!replica.distribution().isMariaDb()) {
             fixture.command("change-master-credentials/%s", "replica1");
@@ -149,7 +150,7 @@ class ServerOperationsIT {
         ServerDistribution distribution = ServerDistribution.MYSQL_8_0;
         try (RelocationFixture fixture = RelocationFixture.start(distribution, builder -> builder.replicas(2))) {
             writeErrantTransactions(fixture, "replica1");
-            assertThat(texts(fixture.request("locate-gtid-errant/%s", "replica1")))
+            assertThat(detailStrings(fixture.request("locate-gtid-errant/%s", "replica1")))
                     .hasSize(1);
             JsonNode preview = fixture.command("gtid-errant-inject-empty/%s?dryRun=true", "replica1");
             assertThat(preview.path("Details").toString()).contains("SET SESSION GTID_NEXT");
@@ -181,16 +182,16 @@ class ServerOperationsIT {
     }
 
     @Test
-    void finishesAnInterruptedReset() {
+    void finishesAnInterruptedErrantGtidReset() {
         ServerDistribution distribution = ServerDistribution.MYSQL_8_0;
         try (RelocationFixture fixture = RelocationFixture.start(distribution, builder -> builder.replicas(2))) {
             SandboxServer server = fixture.server("replica1");
             fixture.command("stop-replica/%s", "replica1");
-            String kept = server.queryOne("SELECT @@global.gtid_executed")
+            String keptGtids = server.queryOne("SELECT @@global.gtid_executed")
                     .orElseThrow()
                     .replace("\n", "");
             // Reproduces the state after a node dies right after the reset.
-            fixture.command("tag/%s/gtid-kept/" + kept, "replica1");
+            fixture.command("tag/%s/gtid-kept/" + keptGtids, "replica1");
             server.execute("SET GLOBAL super_read_only = 0", "RESET MASTER");
             fixture.command("gtid-errant-reset-master/%s", "replica1");
             fixture.assertConsistent();
@@ -203,12 +204,14 @@ class ServerOperationsIT {
     void switchesGtidOffAndOn() {
         try (RelocationFixture fixture =
                 RelocationFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(2))) {
-            JsonNode off = fixture.command("disable-gtid/%s", "replica1");
-            assertThat(off.path("Details").path("UsingOracleGTID").asBoolean()).isFalse();
+            JsonNode disabled = fixture.command("disable-gtid/%s", "replica1");
+            assertThat(disabled.path("Details").path("UsingOracleGTID").asBoolean())
+                    .isFalse();
             assertThat(fixture.expectRefusal("disable-gtid/%s", "replica1")).contains("does not use GTID");
             fixture.assertConsistent();
-            JsonNode on = fixture.command("enable-gtid/%s", "replica1");
-            assertThat(on.path("Details").path("UsingOracleGTID").asBoolean()).isTrue();
+            JsonNode enabled = fixture.command("enable-gtid/%s", "replica1");
+            assertThat(enabled.path("Details").path("UsingOracleGTID").asBoolean())
+                    .isTrue();
             fixture.assertConsistent();
             fixture.assertChecksumsMatch();
         }
@@ -294,8 +297,8 @@ class ServerOperationsIT {
                         "SET GLOBAL super_read_only = 1");
     }
 
-    private static List<String> texts(JsonNode answer) {
-        return StreamSupport.stream(answer.path("Details").spliterator(), false)
+    private static List<String> detailStrings(JsonNode response) {
+        return StreamSupport.stream(response.path("Details").spliterator(), false)
                 .map(JsonNode::asText)
                 .toList();
     }

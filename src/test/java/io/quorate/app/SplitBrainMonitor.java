@@ -41,9 +41,9 @@ final class SplitBrainMonitor implements AutoCloseable {
     }
 
     /** A period in which the server was writable, in {@link System#nanoTime()} values. */
-    private record Span(SandboxServer server, long from, long to) {
+    private record WritableSpan(SandboxServer server, long from, long to) {
 
-        boolean overlaps(Span other) {
+        boolean overlaps(WritableSpan other) {
             return server != other.server && from < other.to && other.from < to;
         }
 
@@ -55,17 +55,17 @@ final class SplitBrainMonitor implements AutoCloseable {
 
     /** Describes each pair of servers that were writable at the same time. */
     List<String> splitBrains() {
-        List<Span> spans =
+        List<WritableSpan> spans =
                 pollers.stream().flatMap(poller -> Stream.of(poller.spans())).toList();
-        List<String> found = new ArrayList<>();
+        List<String> overlaps = new ArrayList<>();
         for (int i = 0; i < spans.size(); i++) {
-            for (Span later : spans.subList(i + 1, spans.size())) {
+            for (WritableSpan later : spans.subList(i + 1, spans.size())) {
                 if (spans.get(i).overlaps(later)) {
-                    found.add(spans.get(i) + " and " + later);
+                    overlaps.add(spans.get(i) + " and " + later);
                 }
             }
         }
-        return found;
+        return overlaps;
     }
 
     @Override
@@ -79,30 +79,30 @@ final class SplitBrainMonitor implements AutoCloseable {
     private static final class Poller {
 
         private final SandboxServer server;
-        private final List<Span> spans = new ArrayList<>();
+        private final List<WritableSpan> spans = new ArrayList<>();
         private @Nullable Connection connection;
         private boolean wasWritable;
         private boolean isSpanOpen;
-        private long answeredAt;
+        private long lastResponseNanos;
 
         Poller(SandboxServer server) {
             this.server = server;
         }
 
-        synchronized Span[] spans() {
-            return spans.toArray(Span[]::new);
+        synchronized WritableSpan[] spans() {
+            return spans.toArray(WritableSpan[]::new);
         }
 
         synchronized void poll() {
             try {
-                long askedAt = System.nanoTime();
+                long requestNanos = System.nanoTime();
                 boolean isWritable = queryIsWritable();
                 if (isWritable && wasWritable) {
-                    extend(askedAt);
+                    extendSpan(requestNanos);
                 }
                 wasWritable = isWritable;
                 isSpanOpen = isSpanOpen && isWritable;
-                answeredAt = System.nanoTime();
+                lastResponseNanos = System.nanoTime();
             } catch (SQLException unreachable) {
                 wasWritable = false;
                 isSpanOpen = false;
@@ -110,12 +110,12 @@ final class SplitBrainMonitor implements AutoCloseable {
             }
         }
 
-        private void extend(long askedAt) {
+        private void extendSpan(long requestNanos) {
             if (isSpanOpen) {
                 int last = spans.size() - 1;
-                spans.set(last, new Span(server, spans.get(last).from(), askedAt));
+                spans.set(last, new WritableSpan(server, spans.get(last).from(), requestNanos));
             } else {
-                spans.add(new Span(server, answeredAt, askedAt));
+                spans.add(new WritableSpan(server, lastResponseNanos, requestNanos));
                 isSpanOpen = true;
             }
         }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** A primary that stalls keeps its role, and its replicas do not have to wait out their connect retry of 60 s. */
 class StallIT {
 
-    private static final Duration BEFORE_THE_NEXT_RETRY = Duration.ofSeconds(30);
+    private static final Duration LESS_THAN_CONNECT_RETRY = Duration.ofSeconds(30);
 
     @Test
     void errorsFromAnEarlierRestartDoNotConfirmAFailure() {
@@ -53,18 +53,18 @@ class StallIT {
             endDowntime(fixture);
 
             waiting("a recovery starts")
-                    .atMost(BEFORE_THE_NEXT_RETRY)
+                    .atMost(LESS_THAN_CONNECT_RETRY)
                     .until(() -> !fixture.recoveries().isEmpty());
-            fixture.assertThatRecovery(fixture.awaitRecovery()).isFollowedByAll();
+            fixture.assertThatRecovery(fixture.awaitRecovery()).replicatesToAllReplicas();
         }
     }
 
     @Test
     @Tag("long") // Twin: sim.cases.StallTest
-    void anAsynchronousPrimaryOutlastsAShortStall() {
+    void anAsynchronousPrimaryKeepsItsRoleAfterAShortStall() {
         try (FailoverFixture fixture =
                 FailoverFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(2))) {
-            stall(fixture, () -> fixture.awaitFailingFor(fixture.primary(), Duration.ofSeconds(4)));
+            assertSurvivesStall(fixture, () -> fixture.awaitFailingFor(fixture.primary(), Duration.ofSeconds(4)));
         }
     }
 
@@ -73,7 +73,7 @@ class StallIT {
     void semiSyncCommitsContinueAfterAStallWithinTheConfirmationWindow() {
         try (FailoverFixture fixture =
                 startWithSemiSync(ServerDistribution.MYSQL_9, Map.of("FailureConfirmationSeconds", 15))) {
-            stall(fixture, () -> fixture.awaitFailingFor(fixture.primary(), Duration.ofSeconds(4)));
+            assertSurvivesStall(fixture, () -> fixture.awaitFailingFor(fixture.primary(), Duration.ofSeconds(4)));
         }
     }
 
@@ -82,7 +82,7 @@ class StallIT {
         try (FailoverFixture fixture =
                 startWithSemiSync(ServerDistribution.MARIADB_11_4, Map.of("FailureConfirmationAttempts", 1000))) {
             List<SandboxServer> replicas = fixture.servers().replicas();
-            stall(
+            assertSurvivesStall(
                     fixture,
                     () -> waiting("the forced reconnects fail")
                             .until(() -> replicas.stream().allMatch(replica -> isWaitingToRetry(fixture, replica))));
@@ -101,7 +101,7 @@ class StallIT {
         return fixture;
     }
 
-    private static void stall(FailoverFixture fixture, Runnable duringStall) {
+    private static void assertSurvivesStall(FailoverFixture fixture, Runnable duringStall) {
         fixture.awaitRows(10);
         fixture.primary().pause();
         try {
@@ -110,7 +110,7 @@ class StallIT {
             fixture.primary().resume();
         }
         fixture.assertNothingWasDone();
-        awaitRow(fixture, fixture.load().acknowledged() + 10);
+        awaitRow(fixture, fixture.load().lastAcknowledgedRow() + 10);
         fixture.assertNothingWasDone();
     }
 
@@ -148,7 +148,7 @@ class StallIT {
 
     private static void awaitRow(FailoverFixture fixture, long row) {
         waiting("all replicas have row " + row)
-                .atMost(BEFORE_THE_NEXT_RETRY)
+                .atMost(LESS_THAN_CONNECT_RETRY)
                 .until(() -> fixture.servers().replicas().stream()
                         .allMatch(replica -> ServerInspector.of(replica).hasRow(row)));
     }

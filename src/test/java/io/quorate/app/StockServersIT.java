@@ -25,7 +25,7 @@ class StockServersIT {
                         .contains("127.0.0.2");
             }
             fixture.primary().kill();
-            fixture.assertThatRecovery(fixture.awaitRecovery()).isFollowedByAll();
+            fixture.assertThatRecovery(fixture.awaitRecovery()).replicatesToAllReplicas();
         }
     }
 }

@@ -40,22 +40,22 @@ class StuckReplicaIT {
             RecoveryRecord recovery;
             try (Connection backup = locked.connect()) {
                 execute(backup, READ_LOCK);
-                killOnceReceivedBy(fixture, unlocked);
+                killPrimaryOnceReceivedBy(fixture, unlocked);
 
-                recovery = fixture.awaitSettled(fixture.awaitRecovery());
+                recovery = fixture.awaitHooksFinished(fixture.awaitRecovery());
 
                 assertThat(recovery.successor()).contains(unlocked.key());
                 waiting("the locked replica receives from the new primary")
                         .until(() -> locked.replication().source().equals(Optional.of(unlocked.key())));
             }
             fixture.assertThatRecovery(recovery)
-                    .isFollowedByAll()
-                    .hasRowsUpTo(fixture.load().acknowledged());
+                    .replicatesToAllReplicas()
+                    .hasRowsUpTo(fixture.load().lastAcknowledgedRow());
         }
     }
 
     @Test
-    void ofTwoLockedReplicasTheFirstToBeUnlockedIsPromoted() throws SQLException {
+    void promotesTheFirstReplicaToBeUnlockedWhenBothAreLocked() throws SQLException {
         try (FailoverFixture fixture = FailoverFixture.start(MYSQL_8_0, builder -> builder.replicas(2))) {
             SandboxServer preferred = fixture.server("replica1");
             SandboxServer other = fixture.server("replica2");
@@ -67,28 +67,28 @@ class StuckReplicaIT {
                     execute(shortBackup, READ_LOCK);
                     fixture.awaitRows(20);
                     fixture.load().stop();
-                    Optional<String> end = fixture.primary().queryColumn("SHOW MASTER STATUS", "Position");
+                    Optional<String> endPosition = fixture.primary().queryColumn("SHOW MASTER STATUS", "Position");
                     waiting("both replicas have received all rows")
                             .until(() -> Stream.of(preferred, other)
                                     .allMatch(replica -> replica.replication()
                                             .status("Read_Source_Log_Pos")
-                                            .equals(end)));
+                                            .equals(endPosition)));
                     fixture.primary().kill();
                     waiting("the I/O thread is stopped")
                             .until(() -> other.replication()
                                     .status("Replica_IO_Running")
                                     .equals(Optional.of("No")));
                     fixture.awaitProbeRounds(2);
-                    assertThat(fixture.writable()).isEmpty();
+                    assertThat(fixture.writableServers()).isEmpty();
                 }
 
-                recovery = fixture.awaitSettled(fixture.awaitRecovery());
+                recovery = fixture.awaitHooksFinished(fixture.awaitRecovery());
 
                 assertThat(recovery.successor()).contains(other.key());
             }
             fixture.assertThatRecovery(recovery)
-                    .isFollowedByAll()
-                    .hasRowsUpTo(fixture.load().acknowledged());
+                    .replicatesToAllReplicas()
+                    .hasRowsUpTo(fixture.load().lastAcknowledgedRow());
         }
     }
 
@@ -98,10 +98,10 @@ class StuckReplicaIT {
             throws SQLException {
         try (FailoverFixture fixture = startWithSemiSync(distribution)) {
             SandboxServer primary = fixture.primary();
-            try (Connection first = fixture.server("replica1").connect();
-                    Connection second = fixture.server("replica2").connect()) {
-                execute(first, READ_LOCK);
-                execute(second, READ_LOCK);
+            try (Connection firstLockHolder = fixture.server("replica1").connect();
+                    Connection secondLockHolder = fixture.server("replica2").connect()) {
+                execute(firstLockHolder, READ_LOCK);
+                execute(secondLockHolder, READ_LOCK);
                 fixture.awaitRows(20);
                 fixture.load().stop();
                 primary.kill();
@@ -118,7 +118,7 @@ class StuckReplicaIT {
             }
             fixture.servers().awaitCaughtUp(Duration.ofMinutes(1));
             fixture.assertReplicasUntouched();
-            assertThat(fixture.writable()).containsExactly(primary);
+            assertThat(fixture.writableServers()).containsExactly(primary);
         }
     }
 
@@ -133,27 +133,27 @@ class StuckReplicaIT {
                 Connection backup = fixture.server("replica2").connect()) {
             execute(backup, "LOCK INSTANCE FOR BACKUP");
             fixture.setPromotionRule("replica2", PromotionRule.PREFER_NOT);
-            killOnceReceivedBy(fixture, fixture.server("replica1"));
+            killPrimaryOnceReceivedBy(fixture, fixture.server("replica1"));
 
             RecoveryRecord recovery = fixture.awaitRecovery();
 
             assertThat(recovery.result().orElseThrow().lostReplicas()).isEmpty();
             assertThat(LosslessSemiSync.isSourceEnabled(fixture.server("replica1")))
                     .isTrue();
-            fixture.assertThatRecovery(recovery).isFollowedByAll();
+            fixture.assertThatRecovery(recovery).replicatesToAllReplicas();
         }
     }
 
     @Test
-    void aPrimaryThatCannotCommitIsReportedAndItsReplicaFollowsAfterANodeRestart() throws SQLException {
+    void reportsAFailedRecoveryAndRepointsTheLockedReplicaAfterANodeRestart() throws SQLException {
         try (FailoverFixture fixture = startWithSemiSync(MARIADB_11_4)) {
             SandboxServer locked = fixture.server("replica1");
             SandboxServer unlocked = fixture.server("replica2");
             try (Connection backup = locked.connect()) {
                 execute(backup, "BACKUP STAGE START", "BACKUP STAGE BLOCK_COMMIT");
-                killOnceReceivedBy(fixture, unlocked);
+                killPrimaryOnceReceivedBy(fixture, unlocked);
 
-                RecoveryRecord recovery = fixture.awaitSettled(fixture.awaitRecovery());
+                RecoveryRecord recovery = fixture.awaitHooksFinished(fixture.awaitRecovery());
 
                 assertThat(recovery.successor()).contains(unlocked.key());
                 assertThat(recovery.result().orElseThrow().isSuccessful()).isFalse();
@@ -184,31 +184,31 @@ class StuckReplicaIT {
                                 .anyMatch(intent -> intent.successor().isPresent()));
                 fixture.awaitProbeRounds(4);
 
-                assertThat(fixture.writable()).isEmpty();
+                assertThat(fixture.writableServers()).isEmpty();
             }
             SandboxServer promoted =
                     fixture.server(fixture.awaitRecovery().successor().orElseThrow());
-            long rows = fixture.load().acknowledged();
-            assertThat(ServerInspector.of(promoted).rowsUpTo(rows)).isEqualTo(rows);
+            long lastRow = fixture.load().lastAcknowledgedRow();
+            assertThat(ServerInspector.of(promoted).countRowsUpTo(lastRow)).isEqualTo(lastRow);
         }
     }
 
     @Test
-    void aReplicaBehindARowLockFollowsLaterWithoutGtids() throws SQLException {
+    void withoutGtidsAReplicaBlockedByARowLockIsRepointedLater() throws SQLException {
         try (FailoverFixture fixture =
                 FailoverFixture.startWithoutGtid(MYSQL_8_0, builder -> builder.replicas(2), Map.of())) {
             SandboxServer locked = fixture.server("replica1");
             RecoveryRecord recovery;
-            try (Connection report = locked.connect()) {
-                execute(report, "BEGIN", "SELECT * FROM " + WriteLoad.TABLE + " LOCK IN SHARE MODE");
-                killOnceReceivedBy(fixture, fixture.server("replica2"));
+            try (Connection reader = locked.connect()) {
+                execute(reader, "BEGIN", "SELECT * FROM " + WriteLoad.TABLE + " LOCK IN SHARE MODE");
+                killPrimaryOnceReceivedBy(fixture, fixture.server("replica2"));
 
-                recovery = fixture.awaitSettled(fixture.awaitRecovery());
+                recovery = fixture.awaitHooksFinished(fixture.awaitRecovery());
 
                 assertThat(locked.replication().source())
                         .contains(fixture.primary().key());
             }
-            fixture.assertThatRecovery(recovery).isFollowedByAll();
+            fixture.assertThatRecovery(recovery).replicatesToAllReplicas();
         }
     }
 
@@ -218,12 +218,12 @@ class StuckReplicaIT {
         try (FailoverFixture fixture = FailoverFixture.start(MYSQL_8_0, builder -> builder.replicas(2))) {
             SandboxServer hung = fixture.server("replica1");
             hung.pause();
-            killOnceReceivedBy(fixture, fixture.server("replica2"));
-            RecoveryRecord recovery = fixture.awaitSettled(fixture.awaitRecovery());
+            killPrimaryOnceReceivedBy(fixture, fixture.server("replica2"));
+            RecoveryRecord recovery = fixture.awaitHooksFinished(fixture.awaitRecovery());
 
             hung.resume();
 
-            fixture.assertThatRecovery(recovery).isFollowedByAll();
+            fixture.assertThatRecovery(recovery).replicatesToAllReplicas();
             waiting("the downtime of the resumed replica ends")
                     .until(() -> !fixture.node()
                             .readModel()
@@ -246,14 +246,15 @@ class StuckReplicaIT {
                 fixture.awaitRows(20);
                 fixture.server("replica1").kill();
 
-                fixture.awaitSettled(fixture.awaitRecovery());
+                fixture.awaitHooksFinished(fixture.awaitRecovery());
 
                 assertThat(locked.replication().source())
                         .contains(fixture.primary().key());
             }
             fixture.load().stop();
-            long rows = fixture.load().acknowledged();
-            waiting("the unlocked replica has all rows").until(() -> ServerInspector.of(locked).rowsUpTo(rows) == rows);
+            long lastRow = fixture.load().lastAcknowledgedRow();
+            waiting("the unlocked replica has all rows")
+                    .until(() -> ServerInspector.of(locked).countRowsUpTo(lastRow) == lastRow);
         }
     }
 
@@ -268,22 +269,22 @@ class StuckReplicaIT {
             fixture.primary().execute("CREATE TABLE app.wide (id INT PRIMARY KEY, content LONGTEXT)");
             fixture.servers().awaitCaughtUp(Duration.ofMinutes(1));
             execute(backup, "LOCK INSTANCE FOR BACKUP");
-            Optional<String> before = locked.replication().status("Read_Source_Log_Pos");
+            Optional<String> positionBefore = locked.replication().status("Read_Source_Log_Pos");
             fixture.primary()
                     .execute("INSERT INTO app.wide WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n"
                             + " WHERE i < 100) SELECT i, REPEAT('x', 1000000) FROM n");
             waiting("the locked replica has started to receive the transaction")
                     .pollInterval(Duration.ofMillis(2))
                     .until(() ->
-                            !locked.replication().status("Read_Source_Log_Pos").equals(before));
+                            !locked.replication().status("Read_Source_Log_Pos").equals(positionBefore));
             fixture.primary().kill();
 
             SandboxServer promoted = fixture.assertThatRecovery(fixture.awaitRecovery())
-                    .isFollowedByAll()
+                    .replicatesToAllReplicas()
                     .promoted();
 
-            String count = "SELECT COUNT(*) FROM app.wide";
-            assertThat(locked.queryOne(count)).isEqualTo(promoted.queryOne(count));
+            String countQuery = "SELECT COUNT(*) FROM app.wide";
+            assertThat(locked.queryOne(countQuery)).isEqualTo(promoted.queryOne(countQuery));
         }
     }
 
@@ -301,11 +302,11 @@ class StuckReplicaIT {
     }
 
     /** Writes more rows first, so that a locked applier has a transaction to block on. */
-    private static void killOnceReceivedBy(FailoverFixture fixture, SandboxServer replica) {
+    private static void killPrimaryOnceReceivedBy(FailoverFixture fixture, SandboxServer replica) {
         fixture.awaitRows(20);
         fixture.load().stop();
         waiting(replica + " has all rows")
-                .until(() -> ServerInspector.of(replica).hasRow(fixture.load().acknowledged()));
+                .until(() -> ServerInspector.of(replica).hasRow(fixture.load().lastAcknowledgedRow()));
         fixture.primary().kill();
     }
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** Settings that prevent an automatic failover: downtimes, the global switch and recovery filters. */
 class SwitchesIT {
 
-    private static final int ROUNDS = 1;
+    private static final int PROBE_ROUNDS = 1;
 
     private static FailoverFixture start(Map<String, ?> settings) {
         return FailoverFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(2), settings);
@@ -33,7 +33,7 @@ class SwitchesIT {
                     .filteredOn(diagnosis ->
                             diagnosis.key().equals(fixture.primary().key()))
                     .allSatisfy(diagnosis -> assertThat(diagnosis.isDowntimed()).isTrue());
-            fixture.awaitProbeRounds(ROUNDS);
+            fixture.awaitProbeRounds(PROBE_ROUNDS);
             fixture.assertNothingWasDone();
             assertThat(fixture.detections()).isEmpty();
         }
@@ -43,14 +43,13 @@ class SwitchesIT {
     void aDowntimedClusterIsRecoveredOnlyOnRequest() {
         try (FailoverFixture fixture = start(Map.of())) {
             InstanceKey primary = fixture.primary().key();
-            fixture.awaitView(
-                    "the cluster has an ID", view -> view.id().isPresent());
+            fixture.awaitView("the cluster has an ID", view -> view.id().isPresent());
             fixture.operator().command("begin-cluster-downtime/" + primary + "/tester/upgrade/1h");
 
             fixture.primary().kill();
 
             fixture.awaitDiagnosis(fixture.primary(), "DeadMaster", "replicas confirm the failure");
-            fixture.awaitProbeRounds(ROUNDS);
+            fixture.awaitProbeRounds(PROBE_ROUNDS);
             fixture.assertNothingWasDone();
             assertThat(fixture.detections()).isEmpty();
             JsonNode failure = fixture.operator()
@@ -61,7 +60,7 @@ class SwitchesIT {
 
             fixture.operator().command("recover/" + primary.host() + "/" + primary.port());
             RecoveryRecord recovery = fixture.awaitRecovery();
-            fixture.assertThatRecovery(recovery).isFollowedByAll();
+            fixture.assertThatRecovery(recovery).replicatesToAllReplicas();
             FailoverFixture.waiting("the downtime applies to the new primary's cluster")
                     .until(() -> fixture.operator()
                             .read("v2/clusters/" + recovery.successor().orElseThrow() + "/downtime")
@@ -81,7 +80,7 @@ class SwitchesIT {
             fixture.awaitDiagnosis(fixture.primary(), "DeadMaster", "replicas confirm the failure");
             fixture.awaitLogged(
                     "DeadMaster of " + fixture.primary().key() + " is not recovered", "recoveries are disabled");
-            fixture.awaitProbeRounds(ROUNDS);
+            fixture.awaitProbeRounds(PROBE_ROUNDS);
             fixture.assertNothingWasDone();
             assertThat(fixture.detections()).isNotEmpty();
             assertThat(fixture.operator().diagnoses())
@@ -106,7 +105,7 @@ class SwitchesIT {
 
             fixture.operator().enableRecoveries();
             RecoveryRecord recovery = fixture.awaitRecovery();
-            fixture.assertThatRecovery(recovery).isFollowedByAll();
+            fixture.assertThatRecovery(recovery).replicatesToAllReplicas();
             assertThat(fixture.operator().read("blocked-recoveries")).isEmpty();
         }
     }
@@ -120,7 +119,7 @@ class SwitchesIT {
             fixture.awaitDiagnosis(fixture.primary(), "DeadMaster", "replicas confirm the failure");
             fixture.awaitLogged(
                     "DeadMaster of " + fixture.primary().key() + " is not recovered", "RecoverMasterClusterFilters");
-            fixture.awaitProbeRounds(ROUNDS);
+            fixture.awaitProbeRounds(PROBE_ROUNDS);
             fixture.assertNothingWasDone();
             assertThat(fixture.detections()).isNotEmpty();
             assertThat(fixture.operator().diagnoses())

@@ -2,10 +2,10 @@ package io.quorate.app;
 
 import static io.quorate.app.FailoverFixture.stopReceiving;
 import static io.quorate.app.FailoverFixture.waiting;
-import static io.quorate.app.ThreeServers.assertCode;
-import static io.quorate.app.ThreeServers.awaitReceived;
-import static io.quorate.app.ThreeServers.path;
-import static io.quorate.app.ThreeServers.purgeBinaryLogs;
+import static io.quorate.app.ThreeServerFixture.assertCode;
+import static io.quorate.app.ThreeServerFixture.awaitReceived;
+import static io.quorate.app.ThreeServerFixture.path;
+import static io.quorate.app.ThreeServerFixture.purgeBinaryLogs;
 import static io.quorate.sandbox.ServerDistribution.MARIADB_11_4;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -33,24 +33,25 @@ class UnappliedRelayLogsIT {
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_4", "MARIADB_11_4"})
     void acknowledgedRowsBehindAnApplierErrorPreventAPromotion(ServerDistribution distribution) {
-        try (ThreeServers s = ThreeServers.lossless(distribution)) {
-            List<SandboxServer> replicas = List.of(s.b, s.c);
+        try (ThreeServerFixture cluster = ThreeServerFixture.withLosslessSemiSync(distribution)) {
+            List<SandboxServer> replicas = List.of(cluster.replica1, cluster.replica2);
             replicas.forEach(replica -> executeUnlogged(replica, "INSERT INTO " + WriteLoad.TABLE + " VALUES (-1)"));
-            s.a.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (-1)");
-            s.rows.write(s.a, 20);
-            replicas.forEach(replica -> awaitReceived(replica, s.a));
-            s.fixture.awaitProbeRounds(3);
-            assertThat(s.readiness(s.a).path("state").asText()).isEqualTo("not_ready");
+            cluster.originalPrimary.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (-1)");
+            cluster.rows.write(cluster.originalPrimary, 20);
+            replicas.forEach(replica -> awaitReceived(replica, cluster.originalPrimary));
+            cluster.fixture.awaitProbeRounds(3);
+            assertThat(cluster.readiness(cluster.originalPrimary).path("state").asText())
+                    .isEqualTo("not_ready");
 
-            s.a.kill();
-            s.fixture.awaitFailingFor(s.a, Duration.ofSeconds(15));
+            cluster.originalPrimary.kill();
+            cluster.fixture.awaitFailingFor(cluster.originalPrimary, Duration.ofSeconds(15));
 
-            assertThat(s.fixture.writable()).isEmpty();
-            assertThat(s.fixture.recoveries())
+            assertThat(cluster.fixture.writableServers()).isEmpty();
+            assertThat(cluster.fixture.recoveries())
                     .allMatch(recovery -> recovery.successor().isEmpty());
-            executeUnlogged(s.b, "DELETE FROM " + WriteLoad.TABLE + " WHERE id = -1");
-            s.b.execute("START REPLICA SQL_THREAD");
-            s.rows.awaitOn(s.b);
+            executeUnlogged(cluster.replica1, "DELETE FROM " + WriteLoad.TABLE + " WHERE id = -1");
+            cluster.replica1.execute("START REPLICA SQL_THREAD");
+            cluster.rows.awaitOn(cluster.replica1);
         }
     }
 
@@ -58,19 +59,21 @@ class UnappliedRelayLogsIT {
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_4", "MARIADB_11_4"})
     void aRefusedFailoverKeepsTheRelayLogsOfTheOnlyAcknowledgingReplica(ServerDistribution distribution) {
-        try (ThreeServers s = ThreeServers.lossless(distribution)) {
-            stopReceiving(s.c);
-            executeUnlogged(s.b, "INSERT INTO " + WriteLoad.TABLE + " VALUES (-1)");
-            s.a.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (-1)");
-            s.rows.write(s.a, 20);
-            s.fixture.awaitProbeRounds(3);
+        try (ThreeServerFixture cluster = ThreeServerFixture.withLosslessSemiSync(distribution)) {
+            stopReceiving(cluster.replica2);
+            executeUnlogged(cluster.replica1, "INSERT INTO " + WriteLoad.TABLE + " VALUES (-1)");
+            cluster.originalPrimary.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (-1)");
+            cluster.rows.write(cluster.originalPrimary, 20);
+            cluster.fixture.awaitProbeRounds(3);
 
-            RecoveryRecord recovery = s.kill(s.a);
+            RecoveryRecord recovery = cluster.killAndAwaitRecovery(cluster.originalPrimary);
 
-            assertThat(recovery.successor()).as("%s", s.fixture.steps(recovery)).isEmpty();
-            executeUnlogged(s.b, "DELETE FROM " + WriteLoad.TABLE + " WHERE id = -1");
-            s.b.execute("START REPLICA SQL_THREAD");
-            s.rows.awaitOn(s.b);
+            assertThat(recovery.successor())
+                    .as("%s", cluster.fixture.steps(recovery))
+                    .isEmpty();
+            executeUnlogged(cluster.replica1, "DELETE FROM " + WriteLoad.TABLE + " WHERE id = -1");
+            cluster.replica1.execute("START REPLICA SQL_THREAD");
+            cluster.rows.awaitOn(cluster.replica1);
         }
     }
 
@@ -78,40 +81,45 @@ class UnappliedRelayLogsIT {
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_0", "MARIADB_11_4"})
     void aMoveDoesNotDiscardTheLastCopyOfATransaction(ServerDistribution distribution) {
-        try (ThreeServers s = ThreeServers.of(distribution)) {
-            s.fixture.operator().disableRecoveries();
-            stopReceiving(s.c);
-            s.b.execute("STOP REPLICA SQL_THREAD");
-            s.rows.write(s.a, 20);
-            awaitReceived(s.b, s.a);
-            s.a.kill();
-            s.fixture.awaitFailingFor(s.a, Duration.ofSeconds(2));
+        try (ThreeServerFixture cluster = ThreeServerFixture.of(distribution)) {
+            cluster.fixture.operator().disableRecoveries();
+            stopReceiving(cluster.replica2);
+            cluster.replica1.execute("STOP REPLICA SQL_THREAD");
+            cluster.rows.write(cluster.originalPrimary, 20);
+            awaitReceived(cluster.replica1, cluster.originalPrimary);
+            cluster.originalPrimary.kill();
+            cluster.fixture.awaitFailingFor(cluster.originalPrimary, Duration.ofSeconds(2));
 
-            assertCode(s.fixture.operator().read("relocate/" + path(s.b) + "/" + path(s.c)), "ERROR");
-            assertCode(s.fixture.operator().read("repoint/" + path(s.b)), "ERROR");
+            assertCode(
+                    cluster.fixture
+                            .operator()
+                            .read("relocate/" + path(cluster.replica1) + "/" + path(cluster.replica2)),
+                    "ERROR");
+            assertCode(cluster.fixture.operator().read("repoint/" + path(cluster.replica1)), "ERROR");
 
-            s.b.execute("START REPLICA SQL_THREAD");
-            s.rows.awaitOn(s.b);
+            cluster.replica1.execute("START REPLICA SQL_THREAD");
+            cluster.rows.awaitOn(cluster.replica1);
         }
     }
 
     // https://github.com/vitessio/vitess/issues/13276
     @Test
     void aRestartOrDetachDoesNotDiscardTheLastCopyOfATransaction() {
-        try (ThreeServers s = ThreeServers.of(MARIADB_11_4)) {
-            s.fixture.operator().disableRecoveries();
-            stopReceiving(s.c);
-            s.b.execute("STOP REPLICA SQL_THREAD");
-            s.rows.write(s.a, 20);
-            awaitReceived(s.b, s.a);
-            s.a.kill();
-            s.fixture.awaitFailingFor(s.a, Duration.ofSeconds(2));
+        try (ThreeServerFixture cluster = ThreeServerFixture.of(MARIADB_11_4)) {
+            cluster.fixture.operator().disableRecoveries();
+            stopReceiving(cluster.replica2);
+            cluster.replica1.execute("STOP REPLICA SQL_THREAD");
+            cluster.rows.write(cluster.originalPrimary, 20);
+            awaitReceived(cluster.replica1, cluster.originalPrimary);
+            cluster.originalPrimary.kill();
+            cluster.fixture.awaitFailingFor(cluster.originalPrimary, Duration.ofSeconds(2));
 
-            assertCode(s.fixture.operator().read("restart-replica/" + path(s.b)), "ERROR");
-            assertCode(s.fixture.operator().read("detach-replica-master-host/" + path(s.b)), "ERROR");
+            assertCode(cluster.fixture.operator().read("restart-replica/" + path(cluster.replica1)), "ERROR");
+            assertCode(
+                    cluster.fixture.operator().read("detach-replica-master-host/" + path(cluster.replica1)), "ERROR");
 
-            s.b.execute("START REPLICA SQL_THREAD");
-            s.rows.awaitOn(s.b);
+            cluster.replica1.execute("START REPLICA SQL_THREAD");
+            cluster.rows.awaitOn(cluster.replica1);
         }
     }
 
@@ -119,52 +127,55 @@ class UnappliedRelayLogsIT {
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_0", "MARIADB_10_11"})
     void aTakeoverKeepsRelayLogsThatTheTargetCannotSendAgain(ServerDistribution distribution) {
-        try (ThreeServers s = ThreeServers.of(distribution)) {
-            s.c.execute("STOP REPLICA SQL_THREAD");
-            s.rows.write(s.a, 20);
-            awaitReceived(s.c, s.a);
-            s.rows.awaitOn(s.b);
-            purgeBinaryLogs(s.b);
-            s.fixture.awaitProbeRounds(2);
+        try (ThreeServerFixture cluster = ThreeServerFixture.of(distribution)) {
+            cluster.replica2.execute("STOP REPLICA SQL_THREAD");
+            cluster.rows.write(cluster.originalPrimary, 20);
+            awaitReceived(cluster.replica2, cluster.originalPrimary);
+            cluster.rows.awaitOn(cluster.replica1);
+            purgeBinaryLogs(cluster.replica1);
+            cluster.fixture.awaitProbeRounds(2);
 
-            assertCode(s.requestTakeover(s.a, s.b), "ERROR");
+            assertCode(cluster.requestTakeover(cluster.originalPrimary, cluster.replica1), "ERROR");
 
-            assertThat(s.fixture.writable()).containsExactly(s.a);
-            s.rows.write(s.a, 5);
-            s.c.execute("START REPLICA");
-            s.rows.awaitOn(s.a, s.b, s.c);
+            assertThat(cluster.fixture.writableServers()).containsExactly(cluster.originalPrimary);
+            cluster.rows.write(cluster.originalPrimary, 5);
+            cluster.replica2.execute("START REPLICA");
+            cluster.rows.awaitOn(cluster.originalPrimary, cluster.replica1, cluster.replica2);
         }
     }
 
     // https://mariadb.atlassian.net/browse/MDEV-6589
     @Test
     void aParallelApplierThatStoppedWithOneDomainBehindSkipsNothing() throws SQLException {
-        try (ThreeServers s = ThreeServers.of(MARIADB_11_4)) {
-            s.b.execute("STOP SLAVE", "SET GLOBAL slave_parallel_threads = 4", "START SLAVE");
-            stopReceiving(s.c);
-            try (Connection holder = s.b.connect();
-                    Statement lock = holder.createStatement()) {
+        try (ThreeServerFixture cluster = ThreeServerFixture.of(MARIADB_11_4)) {
+            cluster.replica1.execute("STOP SLAVE", "SET GLOBAL slave_parallel_threads = 4", "START SLAVE");
+            stopReceiving(cluster.replica2);
+            try (Connection lockHolder = cluster.replica1.connect();
+                    Statement lock = lockHolder.createStatement()) {
                 lock.execute("BEGIN");
                 lock.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (-1)");
-                s.a.execute("SET gtid_domain_id = 1", "INSERT INTO " + WriteLoad.TABLE + " VALUES (-1)");
-                s.rows.write(s.a, 10, "SET gtid_domain_id = 2");
-                s.rows.awaitOn(s.b);
-                s.rows.write(s.a, 10, "SET gtid_domain_id = 1");
-                awaitReceived(s.b, s.a);
-                s.b.execute("KILL "
-                        + s.b.queryOne("SELECT id FROM information_schema.processlist WHERE user = 'system user'"
+                cluster.originalPrimary.execute(
+                        "SET gtid_domain_id = 1", "INSERT INTO " + WriteLoad.TABLE + " VALUES (-1)");
+                cluster.rows.write(cluster.originalPrimary, 10, "SET gtid_domain_id = 2");
+                cluster.rows.awaitOn(cluster.replica1);
+                cluster.rows.write(cluster.originalPrimary, 10, "SET gtid_domain_id = 1");
+                awaitReceived(cluster.replica1, cluster.originalPrimary);
+                cluster.replica1.execute("KILL "
+                        + cluster.replica1
+                                .queryOne("SELECT id FROM information_schema.processlist WHERE user = 'system user'"
                                         + " AND state LIKE '%Write_rows%' ORDER BY time_ms DESC")
                                 .orElseThrow());
                 waiting("the applier stops")
-                        .until(() -> s.b.replication()
+                        .until(() -> cluster.replica1
+                                .replication()
                                 .status("Slave_SQL_Running")
                                 .orElseThrow()
                                 .equals("No"));
                 lock.execute("ROLLBACK");
             }
-            s.b.execute("START SLAVE SQL_THREAD");
+            cluster.replica1.execute("START SLAVE SQL_THREAD");
 
-            SandboxServer promoted = s.failOver(s.a);
+            SandboxServer promoted = cluster.failOver(cluster.originalPrimary);
 
             assertThat(ServerInspector.of(promoted).hasRow(-1)).isTrue();
         }
@@ -173,42 +184,47 @@ class UnappliedRelayLogsIT {
     // https://github.com/signal18/replication-manager/issues/73
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_0", "MARIADB_11_4"})
-    void rowsThatOnlyAStoppedApplierHoldsReachTheSuccessor(ServerDistribution distribution) {
-        try (ThreeServers s = ThreeServers.of(distribution, TopologyBuilder::behindLinks)) {
-            s.fixture.setPromotionRule("replica2", PromotionRule.PREFER);
-            s.b.execute("STOP REPLICA SQL_THREAD");
-            stopReceiving(s.c);
-            s.rows.write(s.a, 20);
-            awaitReceived(s.b, s.a);
-            s.a.link().orElseThrow().cut();
-            s.c.execute("START REPLICA IO_THREAD");
+    void theSuccessorGetsRowsFromTheRelayLogOfAStoppedApplier(ServerDistribution distribution) {
+        try (ThreeServerFixture cluster = ThreeServerFixture.of(distribution, TopologyBuilder::behindLinks)) {
+            cluster.fixture.setPromotionRule("replica2", PromotionRule.PREFER);
+            cluster.replica1.execute("STOP REPLICA SQL_THREAD");
+            stopReceiving(cluster.replica2);
+            cluster.rows.write(cluster.originalPrimary, 20);
+            awaitReceived(cluster.replica1, cluster.originalPrimary);
+            cluster.originalPrimary.link().orElseThrow().cut();
+            cluster.replica2.execute("START REPLICA IO_THREAD");
 
-            s.failOver(s.a);
+            cluster.failOver(cluster.originalPrimary);
         }
     }
 
     // https://jira.mariadb.org/browse/MDEV-6462
     @Test
     void aPartiallyReceivedTransactionLeavesNoRowsOnMariaDb() {
-        try (ThreeServers s = ThreeServers.of(MARIADB_11_4, TopologyBuilder::behindLinks)) {
-            s.a.execute("CREATE TABLE app.large (id INT PRIMARY KEY, content LONGTEXT)");
-            s.rows.write(s.a, 1);
-            s.rows.awaitOn(s.b, s.c);
-            long start = readPosition(s.b);
-            StallableLink link = s.a.link().orElseThrow();
+        try (ThreeServerFixture cluster = ThreeServerFixture.of(MARIADB_11_4, TopologyBuilder::behindLinks)) {
+            cluster.originalPrimary.execute("CREATE TABLE app.large (id INT PRIMARY KEY, content LONGTEXT)");
+            cluster.rows.write(cluster.originalPrimary, 1);
+            cluster.rows.awaitOn(cluster.replica1, cluster.replica2);
+            long start = readPosition(cluster.replica1);
+            StallableLink link = cluster.originalPrimary.link().orElseThrow();
             link.slowBy(Duration.ofMillis(50));
-            s.a.execute("INSERT INTO app.large SELECT seq, REPEAT('x', 20000) FROM app.seq_1_to_1000");
-            waiting("the replica has received part of the transaction").until(() -> readPosition(s.b) > start + 50_000);
-            s.a.kill();
+            cluster.originalPrimary.execute(
+                    "INSERT INTO app.large SELECT seq, REPEAT('x', 20000) FROM app.seq_1_to_1000");
+            waiting("the replica has received part of the transaction")
+                    .until(() -> readPosition(cluster.replica1) > start + 50_000);
+            cluster.originalPrimary.kill();
             link.cut();
 
-            SandboxServer promoted =
-                    s.fixture.assertThatRecovery(s.fixture.awaitRecovery()).promoted();
+            SandboxServer promoted = cluster.fixture
+                    .assertThatRecovery(cluster.fixture.awaitRecovery())
+                    .promoted();
 
-            s.rows.write(promoted, 5);
-            s.rows.awaitOn(s.b, s.c);
-            assertThat(s.b.queryOne("SELECT COUNT(*) FROM app.large")).contains("0");
-            assertThat(s.c.queryOne("SELECT COUNT(*) FROM app.large")).contains("0");
+            cluster.rows.write(promoted, 5);
+            cluster.rows.awaitOn(cluster.replica1, cluster.replica2);
+            assertThat(cluster.replica1.queryOne("SELECT COUNT(*) FROM app.large"))
+                    .contains("0");
+            assertThat(cluster.replica2.queryOne("SELECT COUNT(*) FROM app.large"))
+                    .contains("0");
         }
     }
 

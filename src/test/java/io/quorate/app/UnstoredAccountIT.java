@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.model.PromotionRule;
+import io.quorate.mysql.MySqlFixture;
 import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.ServerLab;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;
@@ -39,38 +39,38 @@ class UnstoredAccountIT {
     @EnumSource(names = {"MYSQL_8_4", "MYSQL_9"})
     void repointsReplicasWithTheCredentialsQuery(ServerDistribution distribution) {
         try (FailoverFixture fixture = start(distribution, CREDENTIALS_QUERY)) {
-            SandboxServer first = fixture.server("replica1");
-            SandboxServer second = fixture.server("replica2");
-            SandboxServer third = fixture.server("replica3");
+            SandboxServer replica1 = fixture.server("replica1");
+            SandboxServer replica2 = fixture.server("replica2");
+            SandboxServer replica3 = fixture.server("replica3");
 
-            for (SandboxServer moved : List.of(second, third)) {
-                fixture.operator().command("relocate/" + path(moved) + "/" + path(first));
-                assertReceives(fixture, moved);
+            for (SandboxServer moved : List.of(replica2, replica3)) {
+                fixture.operator().command("relocate/" + path(moved) + "/" + path(replica1));
+                awaitNewRows(fixture, moved);
                 fixture.operator().command("relocate/" + path(moved) + "/" + path(fixture.primary()));
-                assertReceives(fixture, moved);
+                awaitNewRows(fixture, moved);
             }
-            assertThat(second.queryOne("SELECT user_password FROM mysql.slave_master_info"))
+            assertThat(replica2.queryOne("SELECT user_password FROM mysql.slave_master_info"))
                     .contains("");
 
             // The preferred candidate has to catch up from a sibling.
             fixture.setPromotionRule("replica1", PromotionRule.PREFER);
-            FailoverFixture.stopReceiving(first);
+            FailoverFixture.stopReceiving(replica1);
             fixture.awaitRows(20);
             fixture.load().stop();
-            SandboxTopology.awaitCaughtUp(second, fixture.primary(), TIMEOUT);
+            SandboxTopology.awaitCaughtUp(replica2, fixture.primary(), TIMEOUT);
             fixture.primary().kill();
-            var recovery = fixture.awaitSettled(fixture.awaitRecovery());
-            assertThat(recovery.successor()).as("%s", fixture.steps(recovery)).contains(first.key());
+            var recovery = fixture.awaitHooksFinished(fixture.awaitRecovery());
+            assertThat(recovery.successor()).as("%s", fixture.steps(recovery)).contains(replica1.key());
             fixture.assertThatRecovery(recovery)
-                    .isFollowedByAll()
-                    .hasRowsUpTo(fixture.load().acknowledged());
-            fixture.awaitHealthy(first, 2);
+                    .replicatesToAllReplicas()
+                    .hasRowsUpTo(fixture.load().lastAcknowledgedRow());
+            fixture.awaitHealthy(replica1, 2);
 
-            fixture.operator().command("graceful-master-takeover-auto/" + path(first) + "/" + path(second));
-            second.execute("CREATE DATABASE later");
-            for (SandboxServer replica : List.of(first, third)) {
-                assertThat(replica.replication().source()).contains(second.key());
-                SandboxTopology.awaitCaughtUp(replica, second, TIMEOUT);
+            fixture.operator().command("graceful-master-takeover-auto/" + path(replica1) + "/" + path(replica2));
+            replica2.execute("CREATE DATABASE later");
+            for (SandboxServer replica : List.of(replica1, replica3)) {
+                assertThat(replica.replication().source()).contains(replica2.key());
+                SandboxTopology.awaitCaughtUp(replica, replica2, TIMEOUT);
             }
         }
     }
@@ -78,20 +78,20 @@ class UnstoredAccountIT {
     @Test
     void refusesToStopReplicasWithoutTheCredentialsQuery() {
         try (FailoverFixture fixture = start(ServerDistribution.MYSQL_8_0, Map.of())) {
-            SandboxServer first = fixture.server("replica1");
+            SandboxServer replica1 = fixture.server("replica1");
             for (SandboxServer replica : fixture.servers().replicas()) {
-                try (ServerGateway gateway = ServerLab.operating(replica.key())) {
+                try (ServerGateway gateway = MySqlFixture.operationsGateway(replica.key())) {
                     assertThatThrownBy(() -> gateway.reconnectReplication("", Duration.ofSeconds(1)))
                             .hasMessageContaining("ReplicationCredentialsQuery");
                 }
-                SandboxServer other = fixture.server(replica.equals(first) ? "replica2" : "replica1");
+                SandboxServer other = fixture.server(replica.equals(replica1) ? "replica2" : "replica1");
                 assertThatThrownBy(() -> fixture.operator().command("relocate/" + path(replica) + "/" + path(other)))
                         .hasMessageContaining("START REPLICA USER");
             }
             assertThatThrownBy(() -> fixture.operator()
-                            .command("graceful-master-takeover/" + path(fixture.primary()) + "/" + path(first)))
+                            .command("graceful-master-takeover/" + path(fixture.primary()) + "/" + path(replica1)))
                     .hasMessageContaining("START REPLICA USER");
-            fixture.servers().replicas().forEach(replica -> assertReceives(fixture, replica));
+            fixture.servers().replicas().forEach(replica -> awaitNewRows(fixture, replica));
         }
     }
 
@@ -113,10 +113,10 @@ class UnstoredAccountIT {
                 });
     }
 
-    private static void assertReceives(FailoverFixture fixture, SandboxServer replica) {
-        long later = fixture.load().acknowledged() + 5;
+    private static void awaitNewRows(FailoverFixture fixture, SandboxServer replica) {
+        long futureRow = fixture.load().lastAcknowledgedRow() + 5;
         waiting(replica + " receives new rows")
-                .until(() -> replica.queryOne("SELECT id FROM " + WriteLoad.TABLE + " WHERE id = " + later)
+                .until(() -> replica.queryOne("SELECT id FROM " + WriteLoad.TABLE + " WHERE id = " + futureRow)
                         .isPresent());
     }
 

@@ -26,8 +26,8 @@ class UnusualGlobalsIT {
     @EnumSource(names = {"MYSQL_5_7", "MYSQL_8_4"})
     void failsOver(ServerDistribution distribution) {
         try (FailoverFixture fixture =
-                FailoverFixture.startWithSettingsFor(distribution, builder -> builder.replicas(2), all -> {
-                    all.servers().forEach(UnusualGlobals::apply);
+                FailoverFixture.startWithSettingsFor(distribution, builder -> builder.replicas(2), topology -> {
+                    topology.servers().forEach(UnusualGlobals::apply);
                     // Written for the servers' sql_mode.
                     return Map.of("DetectClusterAliasQuery", "SELECT \"a\" || 'b' FROM (SELECT 'a' AS a) t");
                 })) {
@@ -45,7 +45,7 @@ class UnusualGlobalsIT {
             } finally {
                 replicas.forEach(UnusualGlobals::undo);
             }
-            fixture.assertThatRecovery(recovery).isFollowedByAll().hasRowsUpTo(1);
+            fixture.assertThatRecovery(recovery).replicatesToAllReplicas().hasRowsUpTo(1);
         }
     }
 }

@@ -74,12 +74,12 @@ class VetoIT {
             fixture.primary().kill();
 
             RecoveryRecord recovery = fixture.awaitRecovery();
-            int promoted = recovery.successor().orElseThrow().port();
+            int successorPort = recovery.successor().orElseThrow().port();
             FailoverFixture.waiting("all hooks have run")
                     .untilAsserted(() -> assertThat(Files.readAllLines(hookOutput))
                             .containsExactly(
                                     "detected DeadMaster",
-                                    "promoted " + promoted + " true",
+                                    "promoted " + successorPort + " true",
                                     "done " + fixture.primary().port()));
         }
     }

@@ -22,7 +22,7 @@ public final class WriteLoad implements AutoCloseable {
     private final Duration pause;
     private final Thread writer = new Thread(this::insertAll, "write-load");
     private volatile boolean isStopped;
-    private volatile long acknowledged;
+    private volatile long lastAcknowledgedRow;
 
     private WriteLoad(Connection connection, Duration pause) {
         this.connection = connection;
@@ -50,9 +50,9 @@ public final class WriteLoad implements AutoCloseable {
     private void insertAll() {
         try (Statement statement = connection.createStatement()) {
             while (!isStopped) {
-                long next = acknowledged + 1;
+                long next = lastAcknowledgedRow + 1;
                 statement.execute("INSERT INTO " + TABLE + " VALUES (" + next + ")");
-                acknowledged = next;
+                lastAcknowledgedRow = next;
                 LockSupport.parkNanos(pause.toNanos());
             }
         } catch (SQLException e) {
@@ -62,8 +62,8 @@ public final class WriteLoad implements AutoCloseable {
     }
 
     /** The highest number whose insertion the primary acknowledged; 0 when none yet. */
-    public long acknowledged() {
-        return acknowledged;
+    public long lastAcknowledgedRow() {
+        return lastAcknowledgedRow;
     }
 
     /** Stops writing and waits for the last insert to return. */

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class AuditTrailTest {
 
-    private static final Instant AT = Instant.parse("2026-03-01T10:00:00Z");
+    private static final Instant NOW = Instant.parse("2026-03-01T10:00:00Z");
     private static final Optional<InstanceKey> DB1 = Optional.of(new InstanceKey("db1", 3306));
 
     @TempDir
@@ -35,13 +35,14 @@ class AuditTrailTest {
     private final FakeLog log = new FakeLog();
 
     private AuditTrail trail(boolean isReplicated, AuditSink... sinks) {
-        return new AuditTrail(isReplicated, List.of(sinks), log, key -> "shop", InstantSource.fixed(AT), Runnable::run);
+        return new AuditTrail(
+                isReplicated, List.of(sinks), log, key -> "shop", InstantSource.fixed(NOW), Runnable::run);
     }
 
     @Test
     void storesRecordsInTheReplicatedLog() {
         trail(true).record("tag", DB1, "me", "tagged");
-        assertThat(log.state().audits().records()).containsExactly(new AuditRecord(1, AT, "tag", DB1, "me", "tagged"));
+        assertThat(log.state().audits().records()).containsExactly(new AuditRecord(1, NOW, "tag", DB1, "me", "tagged"));
     }
 
     @Test
@@ -52,31 +53,31 @@ class AuditTrailTest {
 
     @Test
     void batchesRecordsWhileAProposalIsPending() {
-        List<CompletableFuture<Outcome>> answers = new ArrayList<>();
+        List<CompletableFuture<Outcome>> pendingOutcomes = new ArrayList<>();
         List<Change> proposed = new ArrayList<>();
         AuditTrail trail = new AuditTrail(
                 true,
                 List.of(),
-                new SlowLog(change -> {
+                new ManualReplicatedLog(change -> {
                     proposed.add(change);
-                    answers.add(new CompletableFuture<>());
-                    return answers.get(answers.size() - 1);
+                    pendingOutcomes.add(new CompletableFuture<>());
+                    return pendingOutcomes.get(pendingOutcomes.size() - 1);
                 }),
                 key -> "",
-                InstantSource.fixed(AT),
+                InstantSource.fixed(NOW),
                 Runnable::run);
         for (int i = 0; i < 50; i++) {
             trail.record("tag", DB1, "me", "n" + i);
         }
-        assertThat(sizes(proposed)).containsExactly(1);
-        answers.get(0).complete(Outcome.done());
-        assertThat(sizes(proposed)).containsExactly(1, 49);
-        answers.get(1).completeExceptionally(new LogUnavailable("no leader is known"));
+        assertThat(batchSizes(proposed)).containsExactly(1);
+        pendingOutcomes.get(0).complete(Outcome.done());
+        assertThat(batchSizes(proposed)).containsExactly(1, 49);
+        pendingOutcomes.get(1).completeExceptionally(new LogUnavailable("no leader is known"));
         trail.record("tag", DB1, "me", "later");
-        assertThat(sizes(proposed)).containsExactly(1, 49, 1);
+        assertThat(batchSizes(proposed)).containsExactly(1, 49, 1);
     }
 
-    private static List<Integer> sizes(List<Change> proposed) {
+    private static List<Integer> batchSizes(List<Change> proposed) {
         return proposed.stream()
                 .map(change -> ((AuditChange.RecordAudits) change).entries().size())
                 .toList();

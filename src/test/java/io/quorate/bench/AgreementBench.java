@@ -33,7 +33,7 @@ public final class AgreementBench {
 
     private AgreementBench(Sandbox sandbox, String setUp) throws IOException {
         String[] values = setUp.split(" ");
-        NodeOptions options = NodeOptions.classes()
+        NodeOptions options = NodeOptions.fromClasspath()
                 .with("FailureAgreement", '"' + values[0] + '"')
                 .with("ProbeAssignment", '"' + values[1] + '"');
         cluster =
@@ -50,33 +50,33 @@ public final class AgreementBench {
         int runs = args.length > 0 ? Integer.parseInt(args[0]) : 20;
         Duration countingPeriod = Duration.ofSeconds(args.length > 1 ? Integer.parseInt(args[1]) : 60);
         Report.begin("Votes and shared probing, three nodes, MySQL 8.0, 1+2: " + SET_UPS);
-        List<AgreementBench> all = new ArrayList<>();
+        List<AgreementBench> benches = new ArrayList<>();
         try (Sandbox sandbox = Sandbox.open(message -> {})) {
             try {
                 for (String setUp : SET_UPS) {
                     AgreementBench bench = new AgreementBench(sandbox, setUp);
-                    all.add(bench);
+                    benches.add(bench);
                     bench.cluster.start(ClusterNode::start);
                 }
-                countProbes(all, countingPeriod);
-                timeFailovers(all, runs);
+                countProbes(benches, countingPeriod);
+                timeFailovers(benches, runs);
             } finally {
-                all.forEach(bench -> bench.cluster.close());
+                benches.forEach(bench -> bench.cluster.close());
             }
         }
         System.exit(0);
     }
 
-    private static void countProbes(List<AgreementBench> all, Duration span) {
+    private static void countProbes(List<AgreementBench> benches, Duration countingPeriod) {
         Waiting.pause(Duration.ofSeconds(12));
-        all.forEach(bench -> bench.probes = -bench.probesPerReplica());
-        Waiting.pause(span);
-        all.forEach(bench -> bench.probes += bench.probesPerReplica());
+        benches.forEach(bench -> bench.probes = -bench.probesPerReplica());
+        Waiting.pause(countingPeriod);
+        benches.forEach(bench -> bench.probes += bench.probesPerReplica());
         Report.line(
                 "full probes per replica in %d s: %s; shared / all: %.2f",
-                span.toSeconds(),
-                all.stream().map(bench -> bench.probes).toList(),
-                all.get(2).probes / all.get(1).probes);
+                countingPeriod.toSeconds(),
+                benches.stream().map(bench -> bench.probes).toList(),
+                benches.get(2).probes / benches.get(1).probes);
     }
 
     /** Counted by the servers: each full probe reads the replica status once. */
@@ -88,20 +88,20 @@ public final class AgreementBench {
                 .orElseThrow();
     }
 
-    private static void timeFailovers(List<AgreementBench> all, int runs) throws SQLException, TimeoutException {
+    private static void timeFailovers(List<AgreementBench> benches, int runs) throws SQLException, TimeoutException {
         Random random = new Random(1);
         for (int run = 0; run <= runs; run++) {
-            for (AgreementBench bench : all) {
+            for (AgreementBench bench : benches) {
                 bench.failOver(Duration.ofMillis(random.nextInt(200)));
             }
             Report.line(
                     "%-8s %s ms",
                     run == 0 ? "warm-up" : "run " + run,
-                    all.stream()
+                    benches.stream()
                             .map(bench -> Math.round(bench.millis.get(bench.millis.size() - 1)))
                             .toList());
         }
-        List<Series> times = all.stream()
+        List<Series> times = benches.stream()
                 .map(bench -> new Series(bench.millis.stream()
                         .skip(1)
                         .mapToDouble(Double::doubleValue)

@@ -64,13 +64,13 @@ public final class ApiBench {
     }
 
     /** The latencies and total duration of one run. */
-    private static final class Load {
+    private static final class LoadResult {
 
         private final long[] nanos;
         private final double seconds;
 
         /** @param nanos sorted */
-        Load(long[] nanos, double seconds) {
+        LoadResult(long[] nanos, double seconds) {
             this.nanos = nanos;
             this.seconds = seconds;
         }
@@ -86,14 +86,14 @@ public final class ApiBench {
 
     public static void main(String[] args) throws Exception {
         ApiBench bench = new ApiBench(Duration.ofSeconds(args.length > 0 ? Integer.parseInt(args[0]) : 6));
-        String which = args.length > 1 ? args[1] : "all";
+        String mode = args.length > 1 ? args[1] : "all";
         Report.begin("The API: " + CLUSTERS * FleetServer.CLUSTER_SIZE + " servers in " + CLUSTERS
                 + " clusters; changes of " + CLIENTS + " clients on 3 nodes");
-        if (!which.equals("changes")) {
+        if (!mode.equals("changes")) {
             bench.measureReads("static view", 0);
             bench.measureReads(REFRESHED_CLUSTERS + " clusters refreshed each second", REFRESHED_CLUSTERS);
         }
-        if (!which.equals("reads")) {
+        if (!mode.equals("reads")) {
             bench.measureChanges("with audit records", true);
             bench.measureChanges("without audit", false);
         }
@@ -102,7 +102,7 @@ public final class ApiBench {
 
     // ---- reads
 
-    private void measureReads(String label, int refreshed)
+    private void measureReads(String label, int refreshedClusters)
             throws IOException, InterruptedException, ExecutionException {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -112,7 +112,7 @@ public final class ApiBench {
                         System.getProperty("java.class.path"),
                         FleetServer.class.getName(),
                         Integer.toString(CLUSTERS),
-                        Integer.toString(refreshed))
+                        Integer.toString(refreshedClusters))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         try (BufferedReader out =
@@ -127,16 +127,16 @@ public final class ApiBench {
             }
             Report.line("%s", label);
             for (String path : paths) {
-                Load all = run(CLIENTS, duration, client -> readConnection(port, path));
-                Load alone = run(1, duration.dividedBy(2), client -> readConnection(port, path));
+                LoadResult allClients = run(CLIENTS, duration, client -> readConnection(port, path));
+                LoadResult singleClient = run(1, duration.dividedBy(2), client -> readConnection(port, path));
                 Report.line(
                         "  %-34s %8.0f/s with %d clients, p99 %.2f ms; alone p50 %.2f ms, p99 %.2f ms; %d kB",
                         path,
-                        all.perSecond(),
+                        allClients.perSecond(),
                         CLIENTS,
-                        all.percentileMillis(0.99),
-                        alone.percentileMillis(0.5),
-                        alone.percentileMillis(0.99),
+                        allClients.percentileMillis(0.99),
+                        singleClient.percentileMillis(0.5),
+                        singleClient.percentileMillis(0.99),
                         size(port, path) / 1024);
             }
         } finally {
@@ -188,13 +188,17 @@ public final class ApiBench {
                                         // A long timeout prevents elections during the measurement on a busy machine.
                                         .with("RaftElectionTimeoutMillis", "5000"))
                         .start()) {
-            InetSocketAddress leader = group.leader().http();
+            InetSocketAddress leader = group.leader().httpAddress();
             ConnectionFactory connectionFactory = client -> writeConnection(leader, client);
             run(CLIENTS, WRITE_WARM_UP, connectionFactory);
-            Load load = run(CLIENTS, duration, connectionFactory);
+            LoadResult loadResult = run(CLIENTS, duration, connectionFactory);
             Report.line(
                     "tags and downtimes, %d clients, %-30s %7.0f/s   p50 %.2f ms   p99 %.2f ms",
-                    CLIENTS, label, load.perSecond(), load.percentileMillis(0.5), load.percentileMillis(0.99));
+                    CLIENTS,
+                    label,
+                    loadResult.perSecond(),
+                    loadResult.percentileMillis(0.5),
+                    loadResult.percentileMillis(0.99));
         }
     }
 
@@ -215,12 +219,12 @@ public final class ApiBench {
 
     // ---- load
 
-    private static Load run(int clients, Duration duration, ConnectionFactory connectionFactory)
+    private static LoadResult run(int clients, Duration duration, ConnectionFactory connectionFactory)
             throws InterruptedException, ExecutionException {
         ExecutorService threads = Executors.newFixedThreadPool(clients);
         try {
-            long began = System.nanoTime();
-            long end = began + duration.toNanos();
+            long startNanos = System.nanoTime();
+            long end = startNanos + duration.toNanos();
             List<Future<long[]>> running = new ArrayList<>();
             for (int i = 0; i < clients; i++) {
                 int client = i;
@@ -230,8 +234,9 @@ public final class ApiBench {
             for (Future<long[]> part : running) {
                 parts.add(part.get());
             }
-            return new Load(
-                    parts.stream().flatMapToLong(Arrays::stream).sorted().toArray(), (System.nanoTime() - began) / 1e9);
+            return new LoadResult(
+                    parts.stream().flatMapToLong(Arrays::stream).sorted().toArray(),
+                    (System.nanoTime() - startNanos) / 1e9);
         } finally {
             threads.shutdownNow();
         }

@@ -33,17 +33,20 @@ public final class CatchUpBench {
             lagging.terminate();
             long before = raftStat(leader, "commit_index");
             while (raftStat(leader, "commit_index") < before + entries) {
-                KeyValueLoad.run(Kind.WRITE, CLIENTS, Duration.ofSeconds(2), () -> new HraftdConnection(leader.http()));
+                KeyValueLoad.run(
+                        Kind.WRITE, CLIENTS, Duration.ofSeconds(2), () -> new HraftdConnection(leader.httpAddress()));
             }
             long target = raftStat(leader, "commit_index");
             Report.line("entries written while the node was down: %d", target - before);
-            long began = System.nanoTime();
+            long startNanos = System.nanoTime();
             lagging.start();
-            Waiting.until("the restarted node responds", () -> lagging.get("/api/raft-state").isPresent());
-            double firstResponseMillis = (System.nanoTime() - began) / 1e6;
+            Waiting.until(
+                    "the restarted node responds",
+                    () -> lagging.get("/api/raft-state").isPresent());
+            double firstResponseMillis = (System.nanoTime() - startNanos) / 1e6;
             Waiting.until("the restarted node has caught up", () -> raftStat(lagging, "applied_index") >= target);
             Report.line("first answer over HTTP after: %.0f ms", firstResponseMillis);
-            Report.line("all applied after: %.0f ms", (System.nanoTime() - began) / 1e6);
+            Report.line("all applied after: %.0f ms", (System.nanoTime() - startNanos) / 1e6);
             Report.line("its snapshot is at entry %s", RaftStats.stat(lagging, "last_snapshot_index"));
         }
         Report.line("load average after: %s", Machine.load());

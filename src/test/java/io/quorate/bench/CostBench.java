@@ -60,7 +60,7 @@ public final class CostBench {
 
     private final int requests;
     private final int rounds;
-    private final Map<String, Path> homes = new LinkedHashMap<>();
+    private final Map<String, Path> installations = new LinkedHashMap<>();
     private final Map<String, List<Measurement>> results = new LinkedHashMap<>();
 
     private CostBench(int requests, int rounds) {
@@ -71,9 +71,10 @@ public final class CostBench {
     public static void main(String[] args) throws Exception {
         CostBench bench = new CostBench(
                 args.length > 0 ? Integer.parseInt(args[0]) : 2000, args.length > 1 ? Integer.parseInt(args[1]) : 5);
-        bench.homes.put("this", Path.of(System.getProperty("quorate.home", ".")).toAbsolutePath());
+        bench.installations.put(
+                "this", Path.of(System.getProperty("quorate.home", ".")).toAbsolutePath());
         if (args.length > 2) {
-            bench.homes.put("other", Path.of(args[2]).toAbsolutePath());
+            bench.installations.put("other", Path.of(args[2]).toAbsolutePath());
         }
         Report.begin("Cost of one change on the leader and a follower");
         bench.run();
@@ -83,8 +84,8 @@ public final class CostBench {
     private void run() throws Exception {
         Map<String, NodeGroup> groups = new LinkedHashMap<>();
         try {
-            for (Map.Entry<String, Path> home : homes.entrySet()) {
-                NodeOptions options = NodeOptions.script(home.getValue())
+            for (Map.Entry<String, Path> home : installations.entrySet()) {
+                NodeOptions options = NodeOptions.fromInstallation(home.getValue())
                         .with("MySQLHostnameResolveMethod", "\"none\"")
                         // A long timeout prevents elections during the measurement on a busy machine.
                         .with("RaftElectionTimeoutMillis", "5000");
@@ -103,7 +104,7 @@ public final class CostBench {
                         }
                     }
                 }
-                homes.keySet().forEach(home -> report(workload.text, home));
+                installations.keySet().forEach(home -> report(workload.text, home));
             }
         } finally {
             groups.values().forEach(NodeGroup::close);
@@ -116,7 +117,7 @@ public final class CostBench {
         ClusterNode follower = group.others(leader).get(0);
         ProcessCost leaderBefore = ProcessCost.of(leader.process().pid());
         ProcessCost followerBefore = ProcessCost.of(follower.process().pid());
-        long[] nanos = load(workload, leader.http());
+        long[] nanos = load(workload, leader.httpAddress());
         return new Measurement(
                 ProcessCost.of(leader.process().pid()).minus(leaderBefore).dividedBy(nanos.length),
                 ProcessCost.of(follower.process().pid()).minus(followerBefore).dividedBy(nanos.length),
@@ -124,25 +125,25 @@ public final class CostBench {
                 nanos[nanos.length - 1 - nanos.length / 100] / 1e6);
     }
 
-    private void report(String figure, String home) {
+    private void report(String workloadName, String home) {
         Report.line(
                 "%-32s %-6s leader %.3f ms CPU, %.1f context switches, %.1f kB written; follower %.3f ms, %.1f, %.1f kB;"
                         + " p50 %.2f ms, p99 %.2f ms",
-                figure,
+                workloadName,
                 home,
-                median(figure, home, m -> m.leader.cpuMillis()),
-                median(figure, home, m -> m.leader.sleeps()),
-                median(figure, home, m -> m.leader.writtenBytes() / 1024),
-                median(figure, home, m -> m.follower.cpuMillis()),
-                median(figure, home, m -> m.follower.sleeps()),
-                median(figure, home, m -> m.follower.writtenBytes() / 1024),
-                median(figure, home, Measurement::p50),
-                median(figure, home, Measurement::p99));
+                median(workloadName, home, m -> m.leader.cpuMillis()),
+                median(workloadName, home, m -> m.leader.contextSwitches()),
+                median(workloadName, home, m -> m.leader.writtenBytes() / 1024),
+                median(workloadName, home, m -> m.follower.cpuMillis()),
+                median(workloadName, home, m -> m.follower.contextSwitches()),
+                median(workloadName, home, m -> m.follower.writtenBytes() / 1024),
+                median(workloadName, home, Measurement::p50),
+                median(workloadName, home, Measurement::p99));
     }
 
-    private double median(String figure, String home, ToDoubleFunction<Measurement> part) {
-        return new Series(results.getOrDefault(figure + " " + home, List.of()).stream()
-                        .mapToDouble(part)
+    private double median(String workloadName, String home, ToDoubleFunction<Measurement> metric) {
+        return new Series(results.getOrDefault(workloadName + " " + home, List.of()).stream()
+                        .mapToDouble(metric)
                         .toArray())
                 .median();
     }
@@ -157,8 +158,8 @@ public final class CostBench {
                 running.add(threads.submit(() -> send(workload.connect(node, client), requests / workload.clients)));
             }
             List<long[]> parts = new ArrayList<>();
-            for (Future<long[]> part : running) {
-                parts.add(part.get());
+            for (Future<long[]> metric : running) {
+                parts.add(metric.get());
             }
             return parts.stream().flatMapToLong(Arrays::stream).sorted().toArray();
         } finally {

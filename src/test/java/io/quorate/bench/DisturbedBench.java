@@ -50,8 +50,8 @@ public final class DisturbedBench {
         long seed = args.length > 1 ? Long.parseLong(args[1]) : System.nanoTime();
         Report.begin("Disturbed probes of a healthy topology, 1+" + REPLICAS + ", default settings");
         Report.line("%.1f minutes, stalls of %d ms, seed %d", minutes, STALL.toMillis(), seed);
-        int recovered = new DisturbedBench(seed).run(Duration.ofMillis((long) (minutes * 60_000)));
-        System.exit(recovered == 0 ? 0 : 1);
+        int recoveryCount = new DisturbedBench(seed).run(Duration.ofMillis((long) (minutes * 60_000)));
+        System.exit(recoveryCount == 0 ? 0 : 1);
     }
 
     private int run(Duration duration) throws TimeoutException {
@@ -63,13 +63,13 @@ public final class DisturbedBench {
                 WriteLoad load = WriteLoad.on(servers.primary());
                 LocalNode node = LocalNode.withSeeds(List.of(servers.primary().key()))) {
             Waiting.untilDiscovered(node.readModel(), REPLICAS);
-            long failingMillis;
+            long unreachableMillis;
             try (ReadModel.Subscription ignored = node.readModel().subscribe(this::count)) {
                 servers.servers().forEach(server -> startDisturbing(servers, server));
-                failingMillis = watchPrimary(node.readModel(), servers.primary(), duration);
+                unreachableMillis = watchPrimary(node.readModel(), servers.primary(), duration);
             }
             isFinished = true;
-            report(node.readModel(), load, servers.primary(), failingMillis);
+            report(node.readModel(), load, servers.primary(), unreachableMillis);
             return recoveries.get();
         }
     }
@@ -111,23 +111,24 @@ public final class DisturbedBench {
 
     /** Returns the milliseconds during which the node considered the primary unreachable. */
     private static long watchPrimary(ReadModel readModel, SandboxServer primary, Duration duration) {
-        long failing = 0;
+        long unreachableMillis = 0;
         for (long end = System.nanoTime() + duration.toNanos(); System.nanoTime() < end; ) {
             boolean isReachable = readModel
                     .view()
                     .member(primary.key())
                     .map(Member::isLastCheckValid)
                     .orElse(false);
-            failing += isReachable ? 0 : SAMPLING.toMillis();
+            unreachableMillis += isReachable ? 0 : SAMPLING.toMillis();
             Waiting.pause(SAMPLING);
         }
-        return failing;
+        return unreachableMillis;
     }
 
-    private synchronized void report(ReadModel readModel, WriteLoad load, SandboxServer primary, long failingMillis) {
+    private synchronized void report(
+            ReadModel readModel, WriteLoad load, SandboxServer primary, long unreachableMillis) {
         Report.line("stalls: %d", stalls.get());
-        Report.line("time in which the node could not reach the primary: %.0f s", failingMillis / 1000.0);
-        Report.line("rows written: %d", load.acknowledged());
+        Report.line("time in which the node could not reach the primary: %.0f s", unreachableMillis / 1000.0);
+        Report.line("rows written: %d", load.lastAcknowledgedRow());
         Report.line("detections registered (each at most once an hour): %s", detections);
         Report.line("recoveries: %d (must be 0)", recoveries.get());
         Report.line(

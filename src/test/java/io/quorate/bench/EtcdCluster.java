@@ -49,13 +49,13 @@ final class EtcdCluster implements AutoCloseable {
     }
 
     static EtcdCluster start() throws IOException, TimeoutException {
-        EtcdCluster group = new EtcdCluster();
+        EtcdCluster cluster = new EtcdCluster();
         try {
-            group.startNodes();
-            Waiting.until("etcd has a leader", () -> group.leader() >= 0);
-            return group;
+            cluster.startNodes();
+            Waiting.until("etcd has a leader", () -> cluster.leader() >= 0);
+            return cluster;
         } catch (IOException | TimeoutException e) {
-            group.close();
+            cluster.close();
             throw e;
         }
     }

@@ -27,7 +27,7 @@ final class FailingCluster implements AutoCloseable {
     private SandboxServer primary;
 
     /** Milliseconds from the signal to the first write and to that row on all replicas, and the nodes' CPU time until then. */
-    record Failover(Instant signalled, double writable, double replicated, double cpu) {}
+    record Failover(Instant signalledAt, double millisToWritable, double millisToReplicated, double cpu) {}
 
     FailingCluster(Sandbox sandbox, ServerDistribution distribution) {
         servers = sandbox.topology(distribution).replicas(REPLICAS).start();
@@ -48,7 +48,7 @@ final class FailingCluster implements AutoCloseable {
     }
 
     /** Sends the signal to the primary, times the failover, and makes the old primary a replica. */
-    Failover fail(Consumer<SandboxServer> signal, FreshNodes nodes) throws SQLException, TimeoutException {
+    Failover failPrimary(Consumer<SandboxServer> signal, FreshNodes nodes) throws SQLException, TimeoutException {
         SandboxServer failed = primary;
         List<SandboxServer> replicas = servers.servers().stream()
                 .filter(server -> !server.equals(failed))
@@ -58,7 +58,7 @@ final class FailingCluster implements AutoCloseable {
                 .mapToObj(id -> "INSERT INTO " + WriteLoad.TABLE + " VALUES (" + id + ")")
                 .toArray(String[]::new));
         replicas.forEach(replica -> SandboxTopology.awaitCaughtUp(replica, failed, Waiting.TIMEOUT));
-        Failover failover = time(signal, replicas, nodes);
+        Failover failover = timeFailover(signal, replicas, nodes);
         nodes.awaitRecoveries();
         failed.kill();
         failed.start();
@@ -68,21 +68,21 @@ final class FailingCluster implements AutoCloseable {
         return failover;
     }
 
-    private Failover time(Consumer<SandboxServer> signal, List<SandboxServer> replicas, FreshNodes nodes)
+    private Failover timeFailover(Consumer<SandboxServer> signal, List<SandboxServer> replicas, FreshNodes nodes)
             throws SQLException, TimeoutException {
         try (FirstWriter writer = new FirstWriter(replicas)) {
             // The random part keeps the signal from being synchronized with the pings.
             Waiting.pause(Duration.ofMillis(1000 + random.nextInt(200)));
             double cpu = nodes.cpuMillis();
-            Instant signalled = Instant.now();
-            long began = System.nanoTime();
+            Instant signalledAt = Instant.now();
+            long startNanos = System.nanoTime();
             signal.accept(primary);
             FirstWriter.Success success = writer.await(Waiting.TIMEOUT);
             primary = success.promoted();
             return new Failover(
-                    signalled,
-                    (success.writtenAt() - began) / 1e6,
-                    (success.everywhereAt() - began) / 1e6,
+                    signalledAt,
+                    (success.writtenAt() - startNanos) / 1e6,
+                    (success.replicatedAt() - startNanos) / 1e6,
                     nodes.cpuMillis() - cpu);
         }
     }

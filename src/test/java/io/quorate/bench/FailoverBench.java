@@ -100,21 +100,21 @@ public final class FailoverBench implements Callable<Integer> {
         }
     }
 
-    private void measureFailovers(FailingCluster cluster, Path home, int count, boolean hangs)
+    private void measureFailovers(FailingCluster cluster, Path home, int count, boolean includesHungPrimary)
             throws IOException, SQLException, TimeoutException {
         if (count == 0) {
             return;
         }
         try (FreshNodes nodes = new FreshNodes(home, count, cluster.primary())) {
-            settle(nodes, cluster);
+            awaitSteadyState(nodes, cluster);
             for (int run = 0; run <= warmRuns; run++) {
                 add(
                         count + "-node SIGKILL " + (run == 0 ? "cold" : "warm"),
                         home,
-                        cluster.fail(SandboxServer::kill, nodes));
+                        cluster.failPrimary(SandboxServer::kill, nodes));
             }
-            if (hangs) {
-                add(count + "-node SIGSTOP", home, cluster.fail(SandboxServer::pause, nodes));
+            if (includesHungPrimary) {
+                add(count + "-node SIGSTOP", home, cluster.failPrimary(SandboxServer::pause, nodes));
             }
         }
     }
@@ -125,7 +125,7 @@ public final class FailoverBench implements Callable<Integer> {
             return;
         }
         try (FreshNodes nodes = new FreshNodes(home, 3, cluster.primary())) {
-            settle(nodes, cluster);
+            awaitSteadyState(nodes, cluster);
             double cpu = -nodes.cpuMillis();
             double withJit = -nodes.cpuMillisWithJit();
             double writes = DowntimeLoad.run(nodes.leader(), cluster.keys(), Duration.ofSeconds(writeSeconds));
@@ -138,7 +138,7 @@ public final class FailoverBench implements Callable<Integer> {
         }
     }
 
-    private void settle(FreshNodes nodes, FailingCluster cluster) throws TimeoutException {
+    private void awaitSteadyState(FreshNodes nodes, FailingCluster cluster) throws TimeoutException {
         nodes.awaitCluster(cluster.primary(), FailingCluster.REPLICAS);
         Waiting.pause(Duration.ofSeconds(settleSeconds));
     }
@@ -146,8 +146,8 @@ public final class FailoverBench implements Callable<Integer> {
     private void add(String name, Path home, FailingCluster.Failover run) {
         Report.line(
                 "%s at %s: writable %.0f ms, replicated %.0f ms, CPU %.0f ms  %s",
-                name, run.signalled(), run.writable(), run.replicated(), run.cpu(), home);
-        add(name + ", ms to writable", home, run.writable());
+                name, run.signalledAt(), run.millisToWritable(), run.millisToReplicated(), run.cpu(), home);
+        add(name + ", ms to writable", home, run.millisToWritable());
     }
 
     private void add(String name, Path home, double value) {

@@ -44,13 +44,13 @@ final class FirstWriter implements AutoCloseable {
      *
      * @param promoted the server that accepted the write
      */
-    record Success(SandboxServer promoted, long writtenAt, long everywhereAt) {}
+    record Success(SandboxServer promoted, long writtenAt, long replicatedAt) {}
 
     Success await(Duration timeout) throws SQLException, TimeoutException {
         long deadline = System.nanoTime() + timeout.toNanos();
         int promoted = awaitWritable(deadline);
         long writtenAt = System.nanoTime();
-        awaitEverywhere(promoted, deadline);
+        awaitRowOnAllReplicas(promoted, deadline);
         return new Success(replicas.get(promoted), writtenAt, System.nanoTime());
     }
 
@@ -76,7 +76,7 @@ final class FirstWriter implements AutoCloseable {
         }
     }
 
-    private void awaitEverywhere(int promoted, long deadline) throws SQLException, TimeoutException {
+    private void awaitRowOnAllReplicas(int promoted, long deadline) throws SQLException, TimeoutException {
         for (int i = 0; i < connections.size(); i++) {
             while (i != promoted && !hasRow(connections.get(i))) {
                 if (System.nanoTime() > deadline) {

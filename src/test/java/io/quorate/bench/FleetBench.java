@@ -87,35 +87,38 @@ public final class FleetBench {
     private void run() throws IOException, SQLException, TimeoutException {
         Report.begin("Fleet: " + options);
         try (Sandbox sandbox = Sandbox.open(message -> {});
-                SandboxTopology real = sandbox.topology(ServerDistribution.MYSQL_8_0)
+                SandboxTopology realCluster = sandbox.topology(ServerDistribution.MYSQL_8_0)
                         .replicas(3)
                         .start();
                 SimulatedFleet fleet = new SimulatedFleet(number("servers") / SimulatedFleet.CLUSTER_SIZE);
-                NodeGroup group = NodeGroup.of(new LoopbackNetwork(number("nodes")), nodeOptions(fleet, real))) {
-            real.primary()
+                NodeGroup group = NodeGroup.of(new LoopbackNetwork(number("nodes")), nodeOptions(fleet, realCluster))) {
+            realCluster
+                    .primary()
                     .execute(
                             "CREATE DATABASE app",
                             "CREATE TABLE " + WriteLoad.TABLE + " (id BIGINT PRIMARY KEY)",
                             "CREATE USER " + FirstWriter.ACCOUNT + "@'%' IDENTIFIED BY '" + FirstWriter.ACCOUNT + "'",
                             "GRANT SELECT, INSERT ON app.* TO " + FirstWriter.ACCOUNT + "@'%'");
-            long began = System.nanoTime();
+            long startNanos = System.nanoTime();
             group.nodes().forEach(ClusterNode::start);
             ClusterNode leader = group.leader();
             try {
                 int size = fleet.servers(cluster -> true).size();
-                Report.line("leader elected after %.1f s", since(began));
+                Report.line("leader elected after %.1f s", secondsSince(startNanos));
                 await(group, "discovery", () -> fleet.probed() >= size / 2);
-                Report.line("half of the servers probed after %.1f s", since(began));
+                Report.line("half of the servers probed after %.1f s", secondsSince(startNanos));
                 await(group, "discovery", () -> fleet.probed() == size);
                 Report.line(
                         "all servers probed %.1f s after the start; leader: node %d, pid %d",
-                        since(began), leader.number(), leader.process().pid());
+                        secondsSince(startNanos),
+                        leader.number(),
+                        leader.process().pid());
                 Waiting.pause(Duration.ofSeconds(number("warmup")));
                 measure("steady", fleet, group, number("seconds"));
                 if (number("mass") > 0) {
-                    failMany(fleet, group);
+                    failSimulatedPrimaries(fleet, group);
                 } else {
-                    failReal(fleet, real);
+                    failRealPrimary(fleet, realCluster);
                 }
                 measure("afterwards", fleet, group, 8);
                 Report.line(
@@ -135,8 +138,8 @@ public final class FleetBench {
         }
     }
 
-    private NodeOptions nodeOptions(SimulatedFleet fleet, SandboxTopology real) {
-        String seeds = Stream.concat(Stream.of(real.primary().key()), fleet.primaries(cluster -> true).stream())
+    private NodeOptions nodeOptions(SimulatedFleet fleet, SandboxTopology realCluster) {
+        String seeds = Stream.concat(Stream.of(realCluster.primary().key()), fleet.primaries(cluster -> true).stream())
                 .map(InstanceKey::toString)
                 .collect(Collectors.joining("\", \"", "[\"", "\"]"));
         NodeOptions common = new NodeOptions(program(), Map.of())
@@ -170,14 +173,14 @@ public final class FleetBench {
 
     private static void measure(String phase, SimulatedFleet fleet, NodeGroup group, int seconds) {
         fleet.resetCounters();
-        long began = System.nanoTime();
+        long startNanos = System.nanoTime();
         Duration simulator = fleet.cpu();
         List<Double> cpu = group.nodes().stream().map(FleetBench::cpuSeconds).toList();
         List<ProcessCost> costs = group.nodes().stream()
                 .map(node -> ProcessCost.of(node.process().pid()))
                 .toList();
         Waiting.pause(Duration.ofSeconds(seconds));
-        double took = since(began);
+        double took = secondsSince(startNanos);
         long probes = fleet.probes();
         Report.line(
                 "%s: %d servers probed, longest gap %.1f s, %.0f probes/s, %.0f pings/s; simulator %.2f cores",
@@ -203,30 +206,31 @@ public final class FleetBench {
         }
     }
 
-    private static void failReal(SimulatedFleet fleet, SandboxTopology real) throws SQLException, TimeoutException {
-        try (FirstWriter writer = new FirstWriter(real.replicas())) {
-            fleet.silence(fleet.servers(cluster -> cluster % 3 == 0));
+    private static void failRealPrimary(SimulatedFleet fleet, SandboxTopology realCluster)
+            throws SQLException, TimeoutException {
+        try (FirstWriter writer = new FirstWriter(realCluster.replicas())) {
+            fleet.makeUnresponsive(fleet.servers(cluster -> cluster % 3 == 0));
             Waiting.pause(Duration.ofSeconds(2));
             Instant at = Instant.now();
             long killedAt = System.nanoTime();
-            real.primary().kill();
+            realCluster.primary().kill();
             FirstWriter.Success success = writer.await(Waiting.TIMEOUT);
             Report.line(
                     "SIGKILL at %s: first write after %.2f s, on all replicas after %.2f s",
-                    at, (success.writtenAt() - killedAt) / 1e9, (success.everywhereAt() - killedAt) / 1e9);
+                    at, (success.writtenAt() - killedAt) / 1e9, (success.replicatedAt() - killedAt) / 1e9);
         }
     }
 
-    private void failMany(SimulatedFleet fleet, NodeGroup group) {
+    private void failSimulatedPrimaries(SimulatedFleet fleet, NodeGroup group) {
         List<InstanceKey> victims = fleet.primaries(cluster -> cluster < number("mass"));
         long killedAt = System.nanoTime();
         fleet.kill(victims);
         for (int count : List.of(1, victims.size() / 2, victims.size())) {
             await(group, count + " promotions", () -> fleet.promoted() >= count);
-            Report.line("%d of %d clusters writable after %.1f s", count, victims.size(), since(killedAt));
+            Report.line("%d of %d clusters writable after %.1f s", count, victims.size(), secondsSince(killedAt));
         }
         await(group, "repointing", () -> fleet.repointed() == 2L * victims.size());
-        Report.line("all replicas repointed after %.1f s", since(killedAt));
+        Report.line("all replicas repointed after %.1f s", secondsSince(killedAt));
     }
 
     private static void await(NodeGroup group, String what, BooleanSupplier condition) {
@@ -240,7 +244,7 @@ public final class FleetBench {
         return node.process().info().totalCpuDuration().orElseThrow().toMillis() / 1e3;
     }
 
-    private static double since(long nanoTime) {
+    private static double secondsSince(long nanoTime) {
         return (System.nanoTime() - nanoTime) / 1e9;
     }
 }

@@ -2,7 +2,7 @@ package io.quorate.bench;
 
 import io.quorate.sandbox.Sandbox;
 import io.quorate.sandbox.ServerDistribution;
-import io.quorate.soak.ManyFailures;
+import io.quorate.soak.MultiClusterFixture;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +16,7 @@ import java.util.List;
 public final class FleetFailoverBench {
 
     /** The number of single failures. The first is a warm-up. */
-    private static final int ALONE = 4;
+    private static final int SINGLE_FAILURES = 4;
 
     private FleetFailoverBench() {}
 
@@ -26,18 +26,19 @@ public final class FleetFailoverBench {
                 args.length > 1 ? ServerDistribution.valueOf(args[1]) : ServerDistribution.MYSQL_8_0;
         Report.begin("Failover of " + count + " clusters of " + distribution + " at the same moment, 1+1 each");
         try (Sandbox sandbox = Sandbox.open(message -> {});
-                ManyFailures clusters = new ManyFailures(sandbox, distribution, ALONE + count)) {
-            List<Duration> alone = new ArrayList<>();
-            for (int i = 0; i < ALONE; i++) {
-                alone.addAll(clusters.kill(1));
+                MultiClusterFixture clusters =
+                        new MultiClusterFixture(sandbox, distribution, SINGLE_FAILURES + count)) {
+            List<Duration> singleOutages = new ArrayList<>();
+            for (int i = 0; i < SINGLE_FAILURES; i++) {
+                singleOutages.addAll(clusters.killPrimaries(1));
             }
-            Series single = series(alone.subList(1, ALONE));
-            Series together = series(clusters.kill(count));
+            Series single = series(singleOutages.subList(1, SINGLE_FAILURES));
+            Series simultaneous = series(clusters.killPrimaries(count));
             Report.line("single failure, median (min to max): %s ms", single.summary("%.0f"));
-            Report.line("simultaneous failures, median (min to max): %s ms", together.summary("%.0f"));
+            Report.line("simultaneous failures, median (min to max): %s ms", simultaneous.summary("%.0f"));
             Report.line(
                     "the slowest takes %.1f times as long as a single failure; load average after: %s",
-                    together.max() / single.median(), Machine.load());
+                    simultaneous.max() / single.median(), Machine.load());
         }
         System.exit(0);
     }

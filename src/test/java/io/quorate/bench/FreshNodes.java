@@ -32,7 +32,7 @@ final class FreshNodes implements AutoCloseable {
     FreshNodes(Path home, int count, InstanceKey seed) {
         group = NodeGroup.of(
                 new LoopbackNetwork(count),
-                NodeOptions.script(home)
+                NodeOptions.fromInstallation(home)
                         .with("RaftEnabled", Boolean.toString(count > 1))
                         .with("MySQLTopologyUser", "\"quorate\"")
                         .with("MySQLTopologyPassword", "\"quorate\"")
@@ -50,11 +50,11 @@ final class FreshNodes implements AutoCloseable {
     void awaitCluster(InstanceKey primary, int replicas) throws TimeoutException {
         ClusterNode leader = leader();
         await("the leader sees all replicas of " + primary, () -> {
-            List<JsonNode> seen = list(leader, "/api/cluster/" + primary).stream()
+            List<JsonNode> reachable = list(leader, "/api/cluster/" + primary).stream()
                     .filter(server -> server.path("IsLastCheckValid").asBoolean())
                     .toList();
-            return seen.size() == replicas + 1
-                    && seen.stream()
+            return reachable.size() == replicas + 1
+                    && reachable.stream()
                                     .filter(server ->
                                             server.path("Slave_IO_Running").asBoolean())
                                     .count()

@@ -29,19 +29,20 @@ public final class GroupCostBench {
         int keys = args.length > 0 ? Integer.parseInt(args[0]) : 100_000;
         int seconds = args.length > 1 ? Integer.parseInt(args[1]) : 30;
         Report.begin("Cost of a Raft cluster of 3 nodes");
-        memory(keys, KeyValueBench.options());
-        traffic(seconds, KeyValueBench.options());
+        measureMemory(keys, KeyValueBench.options());
+        measureIdleTraffic(seconds, KeyValueBench.options());
         Report.line("load average after: %s", Machine.load());
     }
 
-    private static void memory(int keys, NodeOptions options) throws IOException {
+    private static void measureMemory(int keys, NodeOptions options) throws IOException {
         try (Network network = new LoopbackNetwork(3);
                 NodeGroup group = NodeGroup.of(network, options).start()) {
             Waiting.pause(SETTLE_TIME);
             group.nodes()
-                    .forEach(node -> Report.line("node %d, empty: %.0f MB resident", node.number(), resident(node)));
+                    .forEach(node ->
+                            Report.line("node %d, empty: %.0f MB resident", node.number(), residentMegabytes(node)));
             ClusterNode leader = group.leader();
-            try (HraftdConnection connection = new HraftdConnection(leader.http())) {
+            try (HraftdConnection connection = new HraftdConnection(leader.httpAddress())) {
                 for (int first = 0; first < keys; first += BATCH_SIZE) {
                     connection.putAll(IntStream.range(first, Math.min(keys, first + BATCH_SIZE))
                             .mapToObj(i -> "\"key-" + i + "\":\"" + VALUE + "\"")
@@ -52,17 +53,17 @@ public final class GroupCostBench {
             for (ClusterNode node : group.nodes()) {
                 Report.line(
                         "node %d, %d keys of 256 bytes%s: %.0f MB resident",
-                        node.number(), keys, node.equals(leader) ? " (leader)" : "", resident(node));
+                        node.number(), keys, node.equals(leader) ? " (leader)" : "", residentMegabytes(node));
             }
         }
     }
 
-    private static double resident(ClusterNode node) {
+    private static double residentMegabytes(ClusterNode node) {
         return Machine.kilobytes("/proc/" + node.process().pid() + "/status", "VmRSS") / 1024.0;
     }
 
-    private static void traffic(int seconds, NodeOptions options) {
-        Optional<String> unavailableReason = NamespaceNetwork.unavailable();
+    private static void measureIdleTraffic(int seconds, NodeOptions options) {
+        Optional<String> unavailableReason = NamespaceNetwork.whyUnavailable();
         if (unavailableReason.isPresent()) {
             Report.line("idle traffic not measured: %s", unavailableReason.get());
             return;
@@ -72,10 +73,10 @@ public final class GroupCostBench {
             Waiting.pause(SETTLE_TIME);
             ClusterNode leader = group.leader();
             long[] before = bytes(network);
-            long began = System.nanoTime();
+            long startNanos = System.nanoTime();
             Waiting.pause(Duration.ofSeconds(seconds));
             long[] after = bytes(network);
-            double elapsedSeconds = (System.nanoTime() - began) / 1e9;
+            double elapsedSeconds = (System.nanoTime() - startNanos) / 1e9;
             for (int i = 0; i < before.length; i++) {
                 Report.line(
                         "node %d%s, idle: %.0f bytes/s in and out, Ethernet headers and acknowledgements included",
@@ -86,7 +87,7 @@ public final class GroupCostBench {
 
     private static long[] bytes(NamespaceNetwork network) {
         return IntStream.range(0, network.nodeHosts().size())
-                .mapToLong(network::innerBytes)
+                .mapToLong(network::peerBytes)
                 .toArray();
     }
 }

@@ -30,13 +30,13 @@ public final class HttpBench {
     private HttpBench() {}
 
     /** The sorted request latencies in nanoseconds, the total duration, and the size of one response. */
-    private static final class Load {
+    private static final class LoadResult {
 
         private final long[] nanos;
         private final double seconds;
         private final int bytes;
 
-        Load(long[] nanos, double seconds, int bytes) {
+        LoadResult(long[] nanos, double seconds, int bytes) {
             this.nanos = nanos;
             this.seconds = seconds;
             this.bytes = bytes;
@@ -78,15 +78,15 @@ public final class HttpBench {
             }
             for (String path : paths) {
                 Duration before = node.cpu();
-                Load load = run(node.port(), path, connections, Duration.ofSeconds(seconds));
+                LoadResult loadResult = run(node.port(), path, connections, Duration.ofSeconds(seconds));
                 Report.line(
                         "%-32s %8.0f/s   p50 %.2f ms   p99 %.2f ms   %d bytes   node's CPU %.3f ms each",
                         path,
-                        load.perSecond(),
-                        load.percentileMillis(0.5),
-                        load.percentileMillis(0.99),
-                        load.bytes,
-                        node.cpu().minus(before).toNanos() / 1e6 / load.nanos.length);
+                        loadResult.perSecond(),
+                        loadResult.percentileMillis(0.5),
+                        loadResult.percentileMillis(0.99),
+                        loadResult.bytes,
+                        node.cpu().minus(before).toNanos() / 1e6 / loadResult.nanos.length);
             }
             Report.line("load average after: %s", Machine.load());
         }
@@ -104,30 +104,30 @@ public final class HttpBench {
         });
     }
 
-    private static Load run(int port, String path, int connections, Duration duration)
+    private static LoadResult run(int port, String path, int connections, Duration duration)
             throws InterruptedException, ExecutionException {
         ExecutorService clients = Executors.newFixedThreadPool(connections);
         try {
-            long began = System.nanoTime();
-            long end = began + duration.toNanos();
-            List<Future<Load>> running = new ArrayList<>();
+            long startNanos = System.nanoTime();
+            long end = startNanos + duration.toNanos();
+            List<Future<LoadResult>> running = new ArrayList<>();
             for (int i = 0; i < connections; i++) {
                 running.add(clients.submit(() -> sendUntil(port, path, end)));
             }
             List<long[]> parts = new ArrayList<>();
             int bytes = 0;
-            for (Future<Load> part : running) {
+            for (Future<LoadResult> part : running) {
                 parts.add(part.get().nanos);
                 bytes = part.get().bytes;
             }
             long[] all = parts.stream().flatMapToLong(Arrays::stream).sorted().toArray();
-            return new Load(all, (System.nanoTime() - began) / 1e9, bytes);
+            return new LoadResult(all, (System.nanoTime() - startNanos) / 1e9, bytes);
         } finally {
             clients.shutdownNow();
         }
     }
 
-    private static Load sendUntil(int port, String path, long end) throws IOException {
+    private static LoadResult sendUntil(int port, String path, long end) throws IOException {
         long[] nanos = new long[1 << 16];
         int count = 0;
         int bytes = 0;
@@ -142,6 +142,6 @@ public final class HttpBench {
                 before = after;
             }
         }
-        return new Load(Arrays.copyOf(nanos, count), 0, bytes);
+        return new LoadResult(Arrays.copyOf(nanos, count), 0, bytes);
     }
 }

@@ -38,17 +38,17 @@ public final class IntermediateBench {
     /**
      * Milliseconds from the signal until the row is replicated, the recovery's duration in milliseconds, and its steps.
      */
-    private record Run(double replicatedMillis, double recovery, List<String> steps) {}
+    private record Run(double replicatedMillis, double recoveryMillis, List<String> steps) {}
 
     public static void main(String[] args) throws SQLException, TimeoutException {
         int runs = args.length > 0 ? Integer.parseInt(args[0]) : 10;
         ServerDistribution distribution =
                 args.length > 1 ? ServerDistribution.valueOf(args[1]) : ServerDistribution.MYSQL_8_0;
-        String which = args.length > 2 ? args[2] : "BOTH";
+        String mode = args.length > 2 ? args[2] : "BOTH";
         Report.begin("Dead intermediate source of " + distribution + " with " + LEAF_REPLICAS + " replicas");
         try (Sandbox sandbox = Sandbox.open(message -> {})) {
             for (boolean withSibling : new boolean[] {true, false}) {
-                if (which.equals("BOTH") || which.equals(withSibling ? "SIBLING" : "ALONE")) {
+                if (mode.equals("BOTH") || mode.equals(withSibling ? "SIBLING" : "ALONE")) {
                     measure(sandbox, distribution, withSibling, runs);
                 }
             }
@@ -63,7 +63,8 @@ public final class IntermediateBench {
         List<Run> all = new ArrayList<>();
         for (int i = 0; i <= runs; i++) {
             Run run = run(sandbox, distribution, withSibling);
-            Report.line("%-8s %7.0f %7.0f", i == 0 ? "warm-up" : "run " + i, run.replicatedMillis(), run.recovery());
+            Report.line(
+                    "%-8s %7.0f %7.0f", i == 0 ? "warm-up" : "run " + i, run.replicatedMillis(), run.recoveryMillis());
             if (i > 0) {
                 all.add(run);
             }
@@ -71,7 +72,7 @@ public final class IntermediateBench {
         Report.line(
                 "median (min to max): all replicate %s ms, recovery %s ms, load average after: %s%n",
                 new Series(all.stream().mapToDouble(Run::replicatedMillis).toArray()).summary("%.0f"),
-                new Series(all.stream().mapToDouble(Run::recovery).toArray()).summary("%.0f"),
+                new Series(all.stream().mapToDouble(Run::recoveryMillis).toArray()).summary("%.0f"),
                 Machine.load());
         Report.line("The slowest, in milliseconds after the signal:");
         all.stream()
@@ -95,8 +96,8 @@ public final class IntermediateBench {
                 LocalNode node = LocalNode.withSeeds(List.of(servers.primary().key()), SETTINGS)) {
             Waiting.untilDiscovered(node.readModel(), servers.replicas().size());
             servers.awaitCaughtUp(Waiting.TIMEOUT);
-            long before = load.acknowledged();
-            Waiting.until("the load runs", () -> load.acknowledged() > before + 100);
+            long before = load.lastAcknowledgedRow();
+            Waiting.until("the load runs", () -> load.lastAcknowledgedRow() > before + 100);
             return measure(servers, node);
         }
     }
@@ -110,19 +111,19 @@ public final class IntermediateBench {
             }
             SandboxServer intermediate = servers.server("middle");
             Instant signalledAt = Instant.now();
-            long signalled = System.nanoTime();
+            long signalledNanos = System.nanoTime();
             intermediate.kill();
             statement.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (" + MARKER_ROW_ID + ")");
             for (Connection connection : leafConnections) {
                 while (!hasMarkerRow(connection)) {
-                    if (System.nanoTime() - signalled > Waiting.TIMEOUT.toNanos()) {
+                    if (System.nanoTime() - signalledNanos > Waiting.TIMEOUT.toNanos()) {
                         Report.line("The node's analysis: %s", node.operator().diagnoses());
                         throw new TimeoutException("a replica did not replicate the row");
                     }
                     Waiting.pause(Duration.ofMillis(2));
                 }
             }
-            double replicatedMillis = (System.nanoTime() - signalled) / 1e6;
+            double replicatedMillis = (System.nanoTime() - signalledNanos) / 1e6;
             Waiting.until(
                     "the recovery ends",
                     () -> recoveries(node).stream().noneMatch(RecoveryRecord::isRunning)
@@ -140,10 +141,10 @@ public final class IntermediateBench {
         }
     }
 
-    private static List<String> steps(LocalNode node, RecoveryRecord recovery, Instant signalled) {
+    private static List<String> steps(LocalNode node, RecoveryRecord recovery, Instant signalledAt) {
         return node.readModel().state().recoveries().stepsOf(recovery.uid()).stream()
                 .map(step -> "%6d  %s"
-                        .formatted(Duration.between(signalled, step.at()).toMillis(), step.message()))
+                        .formatted(Duration.between(signalledAt, step.at()).toMillis(), step.message()))
                 .toList();
     }
 

@@ -29,8 +29,8 @@ public final class IsolationBench {
         boolean isFencingOn = arguments.length < 2 || !arguments[1].equals("off");
         int overlaps;
         try (Sandbox sandbox = Sandbox.open(message -> {});
-                DataCenters centers = new DataCenters(NodeOptions.java())) {
-            delay(centers.network());
+                DataCenters centers = new DataCenters(NodeOptions.javaCommand())) {
+            addNetworkDelay(centers.network());
             try {
                 centers.start(
                         sandbox,
@@ -55,12 +55,12 @@ public final class IsolationBench {
         int primary = 0;
         System.out.println("round  isolated node  last old write (ms)  first new write (ms)  gap (ms)  load");
         for (int round = 1; round <= rounds; round++) {
-            boolean leads = centers.get(primary, "leader-check").isPresent();
+            boolean isLeader = centers.get(primary, "leader-check").isPresent();
             DataCenters.Isolation isolation = centers.isolate(primary);
             System.out.printf(
                     "%5d  %13s  %19d  %20d  %8d  %4.1f%n",
                     round,
-                    leads ? "leader" : "follower",
+                    isLeader ? "leader" : "follower",
                     isolation.lastOldWrite().toMillis(),
                     isolation.firstNewWrite().toMillis(),
                     isolation.gap().toMillis(),
@@ -75,20 +75,20 @@ public final class IsolationBench {
     }
 
     /** The rows that only the old primary has conflict with no later insert, so only their GTIDs are dropped. */
-    private static void restore(DataCenters centers, int old, int primary) throws InterruptedException {
-        centers.healAfterFailover(old);
+    private static void restore(DataCenters centers, int oldPrimaryIndex, int primary) throws InterruptedException {
+        centers.healAfterFailover(oldPrimaryIndex);
         SandboxServer source = centers.servers().get(primary);
-        SandboxServer returned = centers.servers().get(old);
-        Awaitility.await().atMost(Duration.ofMinutes(1)).until(returned::isSeenReadOnly);
+        SandboxServer oldPrimary = centers.servers().get(oldPrimaryIndex);
+        Awaitility.await().atMost(Duration.ofMinutes(1)).until(oldPrimary::isSeenReadOnly);
         Awaitility.await()
                 .atMost(Duration.ofMinutes(1))
                 .ignoreException(SandboxException.class)
                 .untilAsserted(() -> {
                     // The leader's own fence disconnects clients at about this time.
-                    returned.execute(
+                    oldPrimary.execute(
                             "RESET MASTER",
                             "SET GLOBAL gtid_purged = '" + source.replication().position() + "'");
-                    returned.replication().follow(source, ReplicationLink.standard());
+                    oldPrimary.replication().follow(source, ReplicationLink.standard());
                 });
         centers.awaitHealthy(primary);
         Awaitility.await()
@@ -97,7 +97,7 @@ public final class IsolationBench {
                         .isPresent());
     }
 
-    private static void delay(DataCenterNetwork network) {
+    private static void addNetworkDelay(DataCenterNetwork network) {
         network.onRouter("ip tuntap add slow mode tun; ip link set slow up; ip route add default dev slow table 100;"
                 + " for d in dc0 dc1 dc2; do ip rule add pref 100 iif $d table 100; done");
         network.startOnRouter(List.of(

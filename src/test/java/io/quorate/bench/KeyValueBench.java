@@ -83,7 +83,7 @@ public final class KeyValueBench {
             }
             try (Network network = new LoopbackNetwork(3);
                     NodeGroup group = NodeGroup.of(network, options()).start()) {
-                InetSocketAddress leader = group.leader().http();
+                InetSocketAddress leader = group.leader().httpAddress();
                 measure("quorate", quorate, () -> new HraftdConnection(leader));
             }
         }
@@ -92,7 +92,7 @@ public final class KeyValueBench {
 
     /** Starts nodes with {@code bin/quorate}, which creates its CDS archive on the first run. */
     static NodeOptions options() throws IOException {
-        return NodeOptions.script(
+        return NodeOptions.fromInstallation(
                 Path.of(System.getProperty("quorate.home", ".")).toAbsolutePath());
     }
 
@@ -133,14 +133,14 @@ public final class KeyValueBench {
                 ratio(workload, Measurement::p99));
     }
 
-    private double ratio(Workload workload, ToDoubleFunction<Measurement> part) {
-        return median(quorate, workload, part) / median(etcd, workload, part);
+    private double ratio(Workload workload, ToDoubleFunction<Measurement> metric) {
+        return median(quorate, workload, metric) / median(etcd, workload, metric);
     }
 
     private static double median(
-            Map<Workload, List<Measurement>> results, Workload workload, ToDoubleFunction<Measurement> part) {
+            Map<Workload, List<Measurement>> results, Workload workload, ToDoubleFunction<Measurement> metric) {
         return new Series(results.getOrDefault(workload, List.of()).stream()
-                        .mapToDouble(part)
+                        .mapToDouble(metric)
                         .toArray())
                 .median();
     }

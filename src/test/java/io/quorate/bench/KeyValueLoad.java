@@ -77,8 +77,8 @@ final class KeyValueLoad {
             throws InterruptedException, ExecutionException {
         ExecutorService threads = Executors.newFixedThreadPool(clients);
         try {
-            long began = System.nanoTime();
-            long end = began + duration.toNanos();
+            long startNanos = System.nanoTime();
+            long end = startNanos + duration.toNanos();
             List<Future<long[]>> running = new ArrayList<>();
             for (int i = 0; i < clients; i++) {
                 int client = i;
@@ -88,7 +88,7 @@ final class KeyValueLoad {
             for (Future<long[]> part : running) {
                 parts.add(part.get());
             }
-            double seconds = (System.nanoTime() - began) / 1e9;
+            double seconds = (System.nanoTime() - startNanos) / 1e9;
             return new Outcome(
                     parts.stream().flatMapToLong(Arrays::stream).sorted().toArray(), seconds);
         } finally {

@@ -77,10 +77,10 @@ public final class MetricsBench {
                 HttpServer server =
                         TestNode.await(HttpServer.start(node.system, HttpSettings.onLoopback(0), ports, metrics));
                 try (PlainHttp http = new PlainHttp(server.address(), Duration.ofSeconds(30))) {
-                    firstPolls(http, samples, fleet);
-                    scrapeTime(http, isPerServer ? "with per-server series" : "default");
+                    runFirstPolls(http, samples, fleet);
+                    measureScrapeTime(http, isPerServer ? "with per-server series" : "default");
                     if (!isPerServer) {
-                        cpu(http, samples, node.readModel, fleet, seconds);
+                        measureCpu(http, samples, node.readModel, fleet, seconds);
                     }
                 }
             }
@@ -120,7 +120,7 @@ public final class MetricsBench {
     /**
      * Reproduces the state of a running node before its first scrape: two probes of each server, and a health check.
      */
-    private static void firstPolls(PlainHttp http, Samples samples, List<Topology> fleet) throws IOException {
+    private static void runFirstPolls(PlainHttp http, Samples samples, List<Topology> fleet) throws IOException {
         for (int poll = 0; poll < 2; poll++) {
             fleet.forEach(cluster -> cluster.members().forEach(member -> samples.probed(member.observation())));
             Waiting.pause(POLL);
@@ -128,12 +128,12 @@ public final class MetricsBench {
         http.get("/api/health");
     }
 
-    private static void scrapeTime(PlainHttp http, String name) throws IOException {
+    private static void measureScrapeTime(PlainHttp http, String name) throws IOException {
         double[] millis = new double[51];
         for (int i = 0; i < millis.length; i++) {
-            long began = System.nanoTime();
+            long startedAt = System.nanoTime();
             http.get("/metrics");
-            millis[i] = (System.nanoTime() - began) / 1e6;
+            millis[i] = (System.nanoTime() - startedAt) / 1e6;
         }
         Report.line(
                 "%s: %d series, first scrape %.0f ms, then %s ms",
@@ -147,19 +147,21 @@ public final class MetricsBench {
                 new Series(Arrays.copyOfRange(millis, 1, millis.length)).summary("%.1f"));
     }
 
-    private static void cpu(PlainHttp http, Samples samples, LiveReadModel readModel, List<Topology> fleet, int seconds)
+    private static void measureCpu(
+            PlainHttp http, Samples samples, LiveReadModel readModel, List<Topology> fleet, int seconds)
             throws Exception {
         int rate = fleet.size() * FleetServer.CLUSTER_SIZE / (int) POLL.toSeconds();
         try (Sandbox sandbox = Sandbox.open(message -> {});
                 ServerGateway gateway = ProbeBench.gateways()
                         .forProbing(sandbox.start(ServerDistribution.MYSQL_8_0).key())) {
-            long all = cpuNanos("");
+            long totalCpuBefore = cpuNanos("");
             long metricsCpuBefore = cpuNanos("quorate-metrics");
             long start = System.nanoTime();
             for (int probe = 1; probe <= rate * seconds; probe++) {
                 LockSupport.parkNanos(start + probe * 1_000_000_000L / rate - System.nanoTime());
-                Instant began = Instant.now();
-                samples.probed(Observation.unprobed(gateway.key()).succeeded(gateway.probe(), began, Instant.now()));
+                Instant startedAt = Instant.now();
+                samples.probed(
+                        Observation.unprobed(gateway.key()).succeeded(gateway.probe(), startedAt, Instant.now()));
                 readModel.publish(fleet.get(probe % fleet.size()));
                 if (probe % (rate * SCRAPE_SECONDS) == 0) {
                     http.get("/metrics");
@@ -167,7 +169,7 @@ public final class MetricsBench {
             }
             Waiting.pause(Duration.ofSeconds(2)); // lets the last readiness check finish
             double metrics = (cpuNanos("quorate-metrics") - metricsCpuBefore) / 1e6 / seconds;
-            double total = (cpuNanos("") - all) / 1e6 / seconds;
+            double total = (cpuNanos("") - totalCpuBefore) / 1e6 / seconds;
             Report.line(
                     "%d probes/s, a scrape every %d s: metrics use %.2f of %.1f ms CPU per second (%.1f%%)",
                     rate, SCRAPE_SECONDS, metrics, total, 100 * metrics / total);

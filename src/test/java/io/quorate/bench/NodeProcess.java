@@ -37,13 +37,13 @@ final class NodeProcess implements AutoCloseable {
                  "MySQLTopologyUser": "quorate", "MySQLTopologyPassword": "quorate",
                  "MySQLHostnameResolveMethod": "none", "DiscoverySeeds": [%s]}
                 """.formatted(folder.resolve("quorate.db"), port, hosts));
-        long began = System.nanoTime();
+        long startNanos = System.nanoTime();
         this.process = new ProcessBuilder(script(), "server", "--config", configuration.toString())
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("log").toFile())
                 .start();
         awaitHealthy();
-        this.millisToHealthy = (System.nanoTime() - began) / 1e6;
+        this.millisToHealthy = (System.nanoTime() - startNanos) / 1e6;
     }
 
     /** Starts a node and waits until its health check passes. */

@@ -34,7 +34,7 @@ public final class NodeSoakBench {
         Report.begin("Node soak: " + rounds + " rounds of seed " + seed + ", limit " + limit.toSeconds() + " s");
         List<Round> passed = new ArrayList<>();
         try (Sandbox sandbox = Sandbox.open(message -> {})) {
-            NodeSoak.play(
+            NodeSoak.run(
                     sandbox,
                     soakOptions,
                     round -> {

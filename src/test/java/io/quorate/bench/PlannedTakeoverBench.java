@@ -51,16 +51,16 @@ public final class PlannedTakeoverBench {
         for (int i = -2; i < runs; i++) {
             SandboxServer from = servers.servers().get((i + 2) % (REPLICAS + 1));
             SandboxServer to = servers.servers().get((i + 3) % (REPLICAS + 1));
-            long before = writer.rows();
-            Waiting.until("the load runs", () -> writer.rows() > before + 300);
+            long before = writer.acknowledgedCount();
+            Waiting.until("the load runs", () -> writer.acknowledgedCount() > before + 300);
             Waiting.untilDiscovered(node.readModel(), REPLICAS);
             double baselineGap = writer.takeLongestGap().toNanos() / 1e6;
-            long begun = System.nanoTime();
+            long startNanos = System.nanoTime();
             JsonNode answer = node.operator()
                     .command("graceful-master-takeover-auto/" + hostPortPath(from) + "/" + hostPortPath(to));
-            double took = (System.nanoTime() - begun) / 1e6;
-            long after = writer.rows();
-            Waiting.until("the load runs again", () -> writer.rows() > after + 50);
+            double took = (System.nanoTime() - startNanos) / 1e6;
+            long after = writer.acknowledgedCount();
+            Waiting.until("the load runs again", () -> writer.acknowledgedCount() > after + 50);
             double outage = writer.takeLongestGap().toNanos() / 1e6;
             Report.line(
                     "%-8s outage %6.1f ms, whole takeover %6.0f ms, longest gap before %5.1f ms%s",
@@ -85,7 +85,7 @@ public final class PlannedTakeoverBench {
                 new Series(takeoverMillis).summary("%.0f"),
                 Machine.load());
         servers.servers().forEach(server -> awaitAll(writer, server));
-        Report.line("rows acknowledged: %d, missing anywhere: 0", writer.rows());
+        Report.line("rows acknowledged: %d, missing anywhere: 0", writer.acknowledgedCount());
     }
 
     private static void awaitAll(RetryingWriter writer, SandboxServer server) {

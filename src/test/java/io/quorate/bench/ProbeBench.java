@@ -103,12 +103,12 @@ public final class ProbeBench {
         try (ServerGateway gateway = gateways().forProbing(key)) {
             probeFor(gateway, duration);
             long cpu = threads.getCurrentThreadCpuTime();
-            long began = System.nanoTime();
+            long startNanos = System.nanoTime();
             int probes = probeFor(gateway, duration);
             Report.line(
                     "one probe: %.3f ms CPU of its thread, %.3f ms elapsed (n=%d)",
                     (threads.getCurrentThreadCpuTime() - cpu) / 1e6 / probes,
-                    (System.nanoTime() - began) / 1e6 / probes,
+                    (System.nanoTime() - startNanos) / 1e6 / probes,
                     probes);
         }
     }
@@ -128,7 +128,7 @@ public final class ProbeBench {
         ExecutorService threads = Executors.newFixedThreadPool(keys.size());
         try {
             long cpu = processCpu();
-            long began = System.nanoTime();
+            long startNanos = System.nanoTime();
             List<Future<Integer>> running = new ArrayList<>();
             for (InstanceKey key : keys) {
                 running.add(threads.submit(() -> {
@@ -141,7 +141,7 @@ public final class ProbeBench {
             for (Future<Integer> server : running) {
                 probes += server.get();
             }
-            double seconds = (System.nanoTime() - began) / 1e9;
+            double seconds = (System.nanoTime() - startNanos) / 1e9;
             Report.line(
                     "%2d server(s): %6.0f probes/s, %.3f ms CPU of this process each",
                     keys.size(), probes / seconds, (processCpu() - cpu) / 1e6 / probes);
@@ -153,10 +153,12 @@ public final class ProbeBench {
     /** Runs a node in this process, first with one server and then with all, each probed every second. */
     private static void measureNode(List<InstanceKey> keys, Duration duration) throws TimeoutException {
         Map<String, ?> fastPolling = Map.of("InstancePollSeconds", 1);
-        long one = heapOfNode(keys.subList(0, 1), fastPolling, duration);
-        long all = heapOfNode(keys, fastPolling, duration);
+        long heapWithOneServer = heapOfNode(keys.subList(0, 1), fastPolling, duration);
+        long heapWithAllServers = heapOfNode(keys, fastPolling, duration);
         if (keys.size() > 1) {
-            Report.line("memory: %.0f KB of heap for each further server", (all - one) / 1024.0 / (keys.size() - 1));
+            Report.line(
+                    "memory: %.0f KB of heap for each further server",
+                    (heapWithAllServers - heapWithOneServer) / 1024.0 / (keys.size() - 1));
         }
     }
 
@@ -167,9 +169,9 @@ public final class ProbeBench {
                     "all servers are seen", () -> node.readModel().view().keys().size() == keys.size());
             Waiting.pause(duration.multipliedBy(NODE_WARM_UP_FACTOR));
             long cpu = processCpu();
-            long began = System.nanoTime();
+            long startNanos = System.nanoTime();
             Waiting.pause(duration.multipliedBy(NODE_MEASUREMENT_FACTOR));
-            double seconds = (System.nanoTime() - began) / 1e9;
+            double seconds = (System.nanoTime() - startNanos) / 1e9;
             double millisPerSecond = (processCpu() - cpu) / 1e6 / seconds;
             Report.line(
                     "a node that probes %d server(s) once a second: %.1f ms CPU a second, %.2f ms for each probe",

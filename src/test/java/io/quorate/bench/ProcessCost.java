@@ -15,9 +15,9 @@ import java.util.stream.Stream;
  * @param contextSwitches voluntary context switches
  * @param writtenBytes bytes written to storage
  */
-record ProcessCost(double cpuMillis, double sleeps, double writtenBytes) {
+record ProcessCost(double cpuMillis, double contextSwitches, double writtenBytes) {
 
-    private static final String SLEEPS = "voluntary_ctxt_switches:";
+    private static final String CONTEXT_SWITCHES = "voluntary_ctxt_switches:";
     private static final String WRITTEN = "write_bytes:";
 
     static ProcessCost of(long pid) {
@@ -30,7 +30,7 @@ record ProcessCost(double cpuMillis, double sleeps, double writtenBytes) {
                                     .sum()
                             / 1e6,
                     threads.stream()
-                            .mapToLong(thread -> number(text(thread.resolve("status")), SLEEPS))
+                            .mapToLong(thread -> number(text(thread.resolve("status")), CONTEXT_SWITCHES))
                             .sum(),
                     number(text(process.resolve("io")), WRITTEN));
         } catch (IOException e) {
@@ -78,10 +78,12 @@ record ProcessCost(double cpuMillis, double sleeps, double writtenBytes) {
 
     ProcessCost minus(ProcessCost before) {
         return new ProcessCost(
-                cpuMillis - before.cpuMillis, sleeps - before.sleeps, writtenBytes - before.writtenBytes);
+                cpuMillis - before.cpuMillis,
+                contextSwitches - before.contextSwitches,
+                writtenBytes - before.writtenBytes);
     }
 
     ProcessCost dividedBy(double count) {
-        return new ProcessCost(cpuMillis / count, sleeps / count, writtenBytes / count);
+        return new ProcessCost(cpuMillis / count, contextSwitches / count, writtenBytes / count);
     }
 }

@@ -46,24 +46,25 @@ public final class RelocateBench {
     }
 
     private void measure(int runs) {
-        double[] one = new double[runs];
-        double[] many = new double[runs];
+        double[] singleMoveTimes = new double[runs];
+        double[] bulkMoveTimes = new double[runs];
         for (int i = -2; i < runs; i++) {
-            double single = call("relocate/", replica(1), replica(0));
+            double singleMoveMillis = call("relocate/", replica(1), replica(0));
             call("relocate/", replica(1), servers.primary());
-            double six = call("relocate-replicas/", servers.primary(), replica(0));
+            double bulkMoveMillis = call("relocate-replicas/", servers.primary(), replica(0));
             call("relocate-replicas/", replica(0), servers.primary());
-            Report.line("%-8s %7.0f %7.0f", i < 0 ? "warm-up" : "run " + (i + 1), single, six);
+            Report.line("%-8s %7.0f %7.0f", i < 0 ? "warm-up" : "run " + (i + 1), singleMoveMillis, bulkMoveMillis);
             if (i >= 0) {
-                one[i] = single;
-                many[i] = six;
+                singleMoveTimes[i] = singleMoveMillis;
+                bulkMoveTimes[i] = bulkMoveMillis;
             }
         }
         Report.line(
-                "relocate of one replica, median (min to max): %s ms, target: 250", new Series(one).summary("%.0f"));
+                "relocate of one replica, median (min to max): %s ms, target: 250",
+                new Series(singleMoveTimes).summary("%.0f"));
         Report.line(
                 "relocate-replicas of %d, median (min to max): %s ms, target: 600; load average after: %s",
-                REPLICAS - 1, new Series(many).summary("%.0f"), Machine.load());
+                REPLICAS - 1, new Series(bulkMoveTimes).summary("%.0f"), Machine.load());
     }
 
     private SandboxServer replica(int index) {
@@ -72,9 +73,9 @@ public final class RelocateBench {
 
     /** Returns the request's duration in milliseconds. */
     private double call(String path, SandboxServer first, SandboxServer second) {
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         JsonNode answer = node.operator().command(path + hostPortPath(first.key()) + "/" + hostPortPath(second.key()));
-        double took = (System.nanoTime() - begun) / 1e6;
+        double took = (System.nanoTime() - startNanos) / 1e6;
         String message = answer.path("Message").asText();
         if (path.startsWith("relocate-replicas") && !message.endsWith("0 errors: []")) {
             throw new IllegalStateException(message);

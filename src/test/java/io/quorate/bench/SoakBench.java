@@ -3,9 +3,9 @@ package io.quorate.bench;
 import io.quorate.sandbox.Sandbox;
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.soak.Soak;
-import io.quorate.soak.Soak.Extra;
-import io.quorate.soak.Soak.Programme;
 import io.quorate.soak.Soak.Round;
+import io.quorate.soak.Soak.SoakOption;
+import io.quorate.soak.Soak.SoakPlan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  * first violation it prints the seed, the round and the timeline, and exits with 1.
  *
  * <p>Arguments: number of rounds (20), seed (printed), number of the first round (1), version ({@code MYSQL_8_0}), then
- * any of {@code semi-sync}, {@code rejoin} and {@code keep-going}; see {@link Extra}. An uppercase argument, such as
+ * any of {@code semi-sync}, {@code rejoin} and {@code keep-going}; see {@link SoakOption}. An uppercase argument, such as
  * {@code PRIMARY_KILLED+TLS+PURGED_LOGS}, forces a round's fault and circumstances. Several such arguments are used in
  * turn.
  */
@@ -39,22 +39,23 @@ public final class SoakBench {
                 .skip(4)
                 .filter(word -> word.equals(word.toUpperCase(Locale.ROOT)))
                 .toList();
-        Set<Extra> extras = Arrays.stream(args)
+        Set<SoakOption> soakOptions = Arrays.stream(args)
                 .skip(4)
                 .filter(word -> !scripts.contains(word))
-                .map(word -> Extra.valueOf(word.replace('-', '_').toUpperCase(Locale.ROOT)))
+                .map(word -> SoakOption.valueOf(word.replace('-', '_').toUpperCase(Locale.ROOT)))
                 .collect(Collectors.toSet());
-        Report.begin("Soak: " + rounds + " random failures of " + distribution + (extras.isEmpty() ? "" : ", " + extras)
-                + ", 1+4, three nodes, default settings");
+        Report.begin("Soak: " + rounds + " random failures of " + distribution
+                + (soakOptions.isEmpty() ? "" : ", " + soakOptions) + ", 1+4, three nodes, default settings");
         Report.line("seed %d", seed);
-        List<Round> all = new ArrayList<>();
+        List<Round> passedRounds = new ArrayList<>();
         try (Sandbox sandbox = Sandbox.open(message -> {})) {
-            Programme programme = new Programme(distribution, extras, seed, first, rounds, Duration.ofDays(1), scripts);
-            Soak.play(
+            SoakPlan soakPlan =
+                    new SoakPlan(distribution, soakOptions, seed, first, rounds, Duration.ofDays(1), scripts);
+            Soak.run(
                     sandbox,
-                    programme,
+                    soakPlan,
                     round -> {
-                        all.add(round);
+                        passedRounds.add(round);
                         Report.line(
                                 "%4d  %-38s %s %6d ms without a row, %d rows lost, %d before fencing, %2d s %s%n      %s",
                                 round.number(),
@@ -62,23 +63,23 @@ public final class SoakBench {
                                 round.isReplaced() ? "replaced" : "stays   ",
                                 round.outage().toMillis(),
                                 round.lost(),
-                                round.beforeFencing(),
+                                round.rowsBeforeFencing(),
                                 round.length().toSeconds(),
                                 round.circumstances(),
                                 String.join(", ", round.phases()));
                     },
                     failure -> Report.line("%s", failure));
-            report(all);
+            report(passedRounds);
         } catch (AssertionError e) {
             Report.line("%s", String.valueOf(e.getMessage()));
-            report(all);
+            report(passedRounds);
             System.exit(1);
         }
         System.exit(0);
     }
 
-    private static void report(List<Round> all) {
-        Map<String, List<Round>> byFault = all.stream()
+    private static void report(List<Round> passedRounds) {
+        Map<String, List<Round>> byFault = passedRounds.stream()
                 .collect(Collectors.groupingBy(
                         round -> round.fault() + (round.isReplaced() ? "" : " (stays)"),
                         TreeMap::new,
@@ -93,19 +94,19 @@ public final class SoakBench {
                         .summary("%.0f")));
         Report.line(
                 "rounds passed %d, primaries replaced %d, rows lost that no reachable server had %d, load average after %s",
-                all.size(),
-                all.stream().filter(Round::isReplaced).count(),
-                all.stream().mapToInt(Round::lost).sum(),
+                passedRounds.size(),
+                passedRounds.stream().filter(Round::isReplaced).count(),
+                passedRounds.stream().mapToInt(Round::lost).sum(),
                 Machine.load());
         Report.line(
                 "mean length of a round: %.1f s",
-                all.stream()
+                passedRounds.stream()
                                 .mapToLong(round -> round.length().toMillis())
                                 .average()
                                 .orElse(0)
                         / 1000);
         Report.line(
                 "rows acknowledged by a replaced primary between waking and being fenced: %d",
-                all.stream().mapToInt(Round::beforeFencing).sum());
+                passedRounds.stream().mapToInt(Round::rowsBeforeFencing).sum());
     }
 }

@@ -81,13 +81,14 @@ public final class TakeoverBench {
 
     private static double transfer(NodeGroup group) throws IOException {
         group.awaitHealthy();
-        ClusterNode old = group.leader();
-        Candidate target = new Candidate(group.others(old).get(0));
-        long began = System.nanoTime();
-        Thread transferThread = new Thread(() -> old.get("/api/raft-yield/" + target.node.raftAddress()), "transfer");
+        ClusterNode oldLeader = group.leader();
+        Candidate target = new Candidate(group.others(oldLeader).get(0));
+        long startNanos = System.nanoTime();
+        Thread transferThread =
+                new Thread(() -> oldLeader.get("/api/raft-yield/" + target.node.raftAddress()), "transfer");
         transferThread.start();
         firstLeader(List.of(target)).write();
-        double millis = (System.nanoTime() - began) / 1e6;
+        double millis = (System.nanoTime() - startNanos) / 1e6;
         target.http.close();
         join(transferThread);
         return millis;
@@ -103,21 +104,21 @@ public final class TakeoverBench {
 
     private static double[] kill(NodeGroup group) throws IOException {
         group.awaitHealthy();
-        ClusterNode old = group.leader();
+        ClusterNode oldLeader = group.leader();
         List<Candidate> others = new ArrayList<>();
-        for (ClusterNode other : group.others(old)) {
+        for (ClusterNode other : group.others(oldLeader)) {
             others.add(new Candidate(other));
         }
-        long began = System.nanoTime();
-        old.process().destroyForcibly();
+        long startNanos = System.nanoTime();
+        oldLeader.process().destroyForcibly();
         Candidate successor = firstLeader(others);
-        double leads = (System.nanoTime() - began) / 1e6;
+        double millisToLeader = (System.nanoTime() - startNanos) / 1e6;
         successor.write();
-        double writes = (System.nanoTime() - began) / 1e6;
+        double millisToFirstWrite = (System.nanoTime() - startNanos) / 1e6;
         others.forEach(candidate -> candidate.http.close());
-        old.awaitExit();
-        old.start();
-        return new double[] {leads, writes};
+        oldLeader.awaitExit();
+        oldLeader.start();
+        return new double[] {millisToLeader, millisToFirstWrite};
     }
 
     private static Candidate firstLeader(List<Candidate> candidates) throws IOException {

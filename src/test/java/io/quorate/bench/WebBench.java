@@ -30,7 +30,7 @@ public final class WebBench {
             Report.line(
                     "graph of 200 replicas: %d cards, %s px high",
                     browser.texts(".card").size(),
-                    browser.resolved("Promise.resolve(document.querySelector('.canvas').offsetHeight)"));
+                    browser.evaluateAsync("Promise.resolve(document.querySelector('.canvas').offsetHeight)"));
         }
         Report.line("load average after: %s", Machine.load());
     }
@@ -46,9 +46,9 @@ public final class WebBench {
     }
 
     private static double load(Browser browser, String address) {
-        browser.go("about:blank");
+        browser.navigateTo("about:blank");
         browser.clearCache();
-        browser.go(address);
-        return Double.parseDouble(browser.resolved(PAINTED));
+        browser.navigateTo(address);
+        return Double.parseDouble(browser.evaluateAsync(PAINTED));
     }
 }

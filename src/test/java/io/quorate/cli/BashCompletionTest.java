@@ -43,8 +43,9 @@ class BashCompletionTest {
                 "'quorate-client -c which-cluster -a sh' > shop",
                 "'quorate-client problems --output ' > text table json",
             })
-    void offersMatchingCompletions(String typed, String offered) throws IOException, InterruptedException {
-        assertThat(complete(typed, "", "")).isEqualTo(offered);
+    void offersMatchingCompletions(String typedLine, String expectedCompletions)
+            throws IOException, InterruptedException {
+        assertThat(complete(typedLine, "", "")).isEqualTo(expectedCompletions);
     }
 
     @ParameterizedTest
@@ -58,11 +59,18 @@ class BashCompletionTest {
         assertThat(folder.resolve("ran")).doesNotExist();
     }
 
-    private String complete(String typed, String alias, String afterwards) throws IOException, InterruptedException {
+    private String complete(String typedLine, String alias, String trailingScript)
+            throws IOException, InterruptedException {
         Path script = Files.writeString(
                 folder.resolve("completion"), Completion.script("bash", CommandTable.read(), "quorate-client"));
         ProcessBuilder builder = new ProcessBuilder(
-                        "bash", "--norc", "-c", COMPLETION_DRIVER + afterwards, "bash", script.toString(), typed)
+                        "bash",
+                        "--norc",
+                        "-c",
+                        COMPLETION_DRIVER + trailingScript,
+                        "bash",
+                        script.toString(),
+                        typedLine)
                 .directory(folder.toFile())
                 .redirectErrorStream(true);
         builder.environment().put("ALIAS", alias);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the options, variables and messages that scripts rely on, and the interactive output. */
 class CommandLineTest {
 
-    private static final String TREE = """
+    private static final String CLUSTER_JSON = """
         {"name":"db1:3306","alias":"shop","health":"degraded","diagnoses":[{"code":"NoProblem","server":"db3:3306",
          "severity":"warning","description":"It lags","action":"nothing","refusal":"recoveries are disabled",
          "warnings":["nobody could take over"]}],"members":[
@@ -145,7 +145,7 @@ class CommandLineTest {
     }
 
     @Test
-    void changesByPostAndReadsByGet() {
+    void sendsChangesAsPostAndReadsAsGet() {
         run("-c", "stop-replica", "-i", "db2");
         run("-c", "tags", "-i", "db2");
         assertThat(node.requests()).extracting(ScriptedNode.Request::method).containsExactly("POST", "GET");
@@ -203,7 +203,9 @@ class CommandLineTest {
         assertThat(run("recover", "db1", "--plan", "a1")).isEqualTo(2);
         assertThat(terminal.stderr()).contains("recover does not support --plan; nothing was done");
         assertThat(run("relocate", "db2", "db3", "--plan", "a1")).isZero();
-        assertThat(run("relocate", "db2", "db3", "--plan")).as("--plan without an ID runs as a dry run").isZero();
+        assertThat(run("relocate", "db2", "db3", "--plan"))
+                .as("--plan without an ID runs as a dry run")
+                .isZero();
         assertThat(node.paths())
                 .containsExactly(
                         "relocate/db2/3306/db3/3306?dryRun=true",
@@ -268,7 +270,7 @@ class CommandLineTest {
     }
 
     @Test
-    void terminalShowsATableForOneServerAndNoneForAnEmptyList() {
+    void terminalShowsATableForOneServerAndTheWordNoneForAnEmptyList() {
         terminal = RecordedTerminal.interactive(0);
         assertThat(run("instance", "db2", "--color", "never")).isZero();
         assertThat(terminal.stdout()).startsWith("SERVER ").contains("\ndb2:3306 ");
@@ -286,7 +288,7 @@ class CommandLineTest {
 
     @Test
     void drawsTheTopologyTree() {
-        node.answer("v2/cluster/shop", TREE);
+        node.answer("v2/cluster/shop", CLUSTER_JSON);
         assertThat(run("topology", "shop")).isZero();
         assertThat(terminal.stdout()).isEqualTo("""
             shop (db1:3306)  degraded

@@ -112,14 +112,14 @@ class LegacyCommandLineTest {
 
     @Test
     void parsesConfigAndIgnoreRaftSetupFlags() {
-        LegacyCommandLine program = LegacyCommandLine.parse(
+        LegacyCommandLine commandLine = LegacyCommandLine.parse(
                 List.of("-config", "a.json", "--config=b.json", "-ignore-raft-setup", "-c", "clusters"));
-        assertThat(program.configurations()).containsExactly("a.json", "b.json");
-        assertThat(program.ignoresRaft()).isTrue();
+        assertThat(commandLine.configurations()).containsExactly("a.json", "b.json");
+        assertThat(commandLine.ignoresRaft()).isTrue();
     }
 
     @Test
-    void noopBecomesDryRunOrRefusesTheChange() {
+    void noopMeansDryRunAndRefusesChangesThatDoNotSupportIt() {
         assertThat(LegacyCommandLine.parse(List.of("-noop", "-c", "relocate")).options())
                 .containsExactly("--dry-run");
         assertThat(LegacyCommandLine.parse(List.of("--noop", "-c", "clusters")).options())

@@ -57,16 +57,18 @@ class OldLinesTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("lines")
-    void requestsAndOutputMatchOrchestratorClient(String line, String paths, int code, String output) {
+    void requestsAndOutputMatchOrchestratorClient(String line, String paths, int exitCode, String output) {
         RecordedTerminal terminal = RecordedTerminal.nonInteractive();
         assertThat(terminal.runAs("orchestrator-client", Map.of("ORCHESTRATOR_API", node.address()), words(line)))
                 .as(() -> terminal.stderr())
-                .isEqualTo(code);
+                .isEqualTo(exitCode);
         assertThat(String.join(";", node.paths())).isEqualTo(paths.equals("=") ? "" : paths);
         if (!output.equals("*")) {
             assertThat(terminal.stdout().replace("\n", ";"))
                     .isEqualTo(output.replace("{api}", node.address() + "/api"));
         }
-        assertThat(terminal.stderr().isEmpty()).as("stderr is empty exactly when the exit code is 0").isEqualTo(code == 0);
+        assertThat(terminal.stderr().isEmpty())
+                .as("stderr is empty exactly when the exit code is 0")
+                .isEqualTo(exitCode == 0);
     }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class PolicyCommandTest {
 
-    private static final String DOCUMENT = """
+    private static final String POLICY_JSON = """
             {"cluster":"db1:3306","id":"c-1","settings":[
             {"name":"recoverPrimary","value":"true","source":"cluster","keys":["RecoverMasterClusterFilters"]},
             {"name":"relayLogs","value":"refuse","source":"configuration",
@@ -27,7 +27,7 @@ class PolicyCommandTest {
     }
 
     private int run(String... line) {
-        node.script(request -> ScriptedNode.Reply.json(DOCUMENT));
+        node.script(request -> ScriptedNode.Reply.json(POLICY_JSON));
         return terminal.run(Map.of("QUORATE_API", node.address()), List.of(line));
     }
 
@@ -54,10 +54,10 @@ class PolicyCommandTest {
 
     @Test
     void patchContainsOnlyTheNamedSettings() {
-        Call set = PolicyArguments.call("p", List.of("set", "recoverPrimary=true", "neverPromote=^a=b$"), false);
-        assertThat(set.body()).contains("{\"settings\":{\"recoverPrimary\":\"true\",\"neverPromote\":\"^a=b$\"}}");
-        Call unset = PolicyArguments.call("p", List.of("unset", "recoverPrimary"), false);
-        assertThat(unset.body()).contains("{\"settings\":{\"recoverPrimary\":null}}");
+        Call setCall = PolicyArguments.call("p", List.of("set", "recoverPrimary=true", "neverPromote=^a=b$"), false);
+        assertThat(setCall.body()).contains("{\"settings\":{\"recoverPrimary\":\"true\",\"neverPromote\":\"^a=b$\"}}");
+        Call unsetCall = PolicyArguments.call("p", List.of("unset", "recoverPrimary"), false);
+        assertThat(unsetCall.body()).contains("{\"settings\":{\"recoverPrimary\":null}}");
     }
 
     @Test

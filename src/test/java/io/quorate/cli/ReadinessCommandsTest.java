@@ -27,9 +27,9 @@ import org.junit.jupiter.api.Test;
 /** Tests {@code why} and {@code readiness} with documents serialized as a node serializes them. */
 class ReadinessCommandsTest {
 
-    private static final Readiness READY =
+    private static final Readiness READY_CLUSTER =
             Readiness.of(ReadinessFixtures.of("db1 primary writable\n+ db2\n+ db3", ReadinessFixtures.RECOVER_ALL));
-    private static final ReadinessEvaluator UNCOVERED = ReadinessFixtures.of(
+    private static final ReadinessEvaluator CLUSTER_WITHOUT_RECOVERY_FILTER = ReadinessFixtures.of(
             "db1 primary refused\n+ db2 io-error\n+ db3 io-error no-binlog", RecoveryPolicy.DEFAULT);
 
     private final ScriptedNode node = new ScriptedNode();
@@ -52,12 +52,14 @@ class ReadinessCommandsTest {
 
     @Test
     void exitCodeReflectsReadiness() {
-        assertThat(run(fleet(READY), "readiness")).isZero();
-        assertThat(run(fleet(READY, Readiness.of(UNCOVERED)), "readiness")).isEqualTo(1);
-        assertThat(run(ReadinessDocument.of(READY, readinessForecast -> List.of()), "readiness", "orders"))
+        assertThat(run(fleet(READY_CLUSTER), "readiness")).isZero();
+        assertThat(run(fleet(READY_CLUSTER, Readiness.of(CLUSTER_WITHOUT_RECOVERY_FILTER)), "readiness"))
+                .isEqualTo(1);
+        assertThat(run(ReadinessDocument.of(READY_CLUSTER, readinessForecast -> List.of()), "readiness", "orders"))
                 .isZero();
         assertThat(run(
-                        ReadinessDocument.of(Readiness.of(UNCOVERED), readinessForecast -> List.of()),
+                        ReadinessDocument.of(
+                                Readiness.of(CLUSTER_WITHOUT_RECOVERY_FILTER), readinessForecast -> List.of()),
                         "readiness",
                         "orders"))
                 .isEqualTo(1);
@@ -68,7 +70,10 @@ class ReadinessCommandsTest {
     void plainOutputHasOneLinePerClusterWorstFirst() {
         UnmatchedFilterEntry unmatched = new UnmatchedFilterEntry("RecoverMasterClusterFilters", "ordres", "cluster");
         run(
-                FleetReadiness.of(Topologies.NOW, List.of(READY, Readiness.of(UNCOVERED)), List.of(unmatched)),
+                FleetReadiness.of(
+                        Topologies.NOW,
+                        List.of(READY_CLUSTER, Readiness.of(CLUSTER_WITHOUT_RECOVERY_FILTER)),
+                        List.of(unmatched)),
                 "readiness");
         assertThat(terminal.stdout()).isEqualTo("""
                 not_ready orders no filter for automatic recovery covers the cluster db1:3306, alias 'orders' \
@@ -80,7 +85,7 @@ class ReadinessCommandsTest {
     @Test
     void terminalOutputWrapsLongLines() {
         terminal = RecordedTerminal.interactive(0);
-        run(fleet(Readiness.of(UNCOVERED)), "readiness", "--color", "never");
+        run(fleet(Readiness.of(CLUSTER_WITHOUT_RECOVERY_FILTER)), "readiness", "--color", "never");
         assertThat(terminal.stdout()).isEqualTo("""
                 NOT READY  orders
                            no filter for automatic recovery covers the cluster db1:3306, alias
@@ -98,9 +103,9 @@ class ReadinessCommandsTest {
     void whyPrintsTheVerdictAndThenEachCheck() {
         run(
                 WhyDocument.of(
-                        Readiness.of(UNCOVERED),
+                        Readiness.of(CLUSTER_WITHOUT_RECOVERY_FILTER),
                         List.of(),
-                        UNCOVERED.currentFailures().subList(0, 1),
+                        CLUSTER_WITHOUT_RECOVERY_FILTER.currentFailures().subList(0, 1),
                         RecoveryHistory.EMPTY),
                 "why",
                 "orders");
@@ -128,12 +133,17 @@ class ReadinessCommandsTest {
     /** A check is undecided while a recovery runs or while the failure is being confirmed. */
     @Test
     void whyMarksUndecidedChecks() {
-        ReadinessForecast dead = UNCOVERED.currentFailures().get(0);
+        ReadinessForecast deadPrimaryForecast =
+                CLUSTER_WITHOUT_RECOVERY_FILTER.currentFailures().get(0);
         Check pending = Check.unknown(Gate.EVIDENCE, "1 of 2 attempts", "FailureConfirmationAttempts");
-        ReadinessForecast undecided =
-                new ReadinessForecast(dead.diagnosis(), false, List.of(pending), dead.successorForecast());
+        ReadinessForecast undecided = new ReadinessForecast(
+                deadPrimaryForecast.diagnosis(), false, List.of(pending), deadPrimaryForecast.successorForecast());
         run(
-                WhyDocument.of(Readiness.of(UNCOVERED), List.of(), List.of(undecided), RecoveryHistory.EMPTY),
+                WhyDocument.of(
+                        Readiness.of(CLUSTER_WITHOUT_RECOVERY_FILTER),
+                        List.of(),
+                        List.of(undecided),
+                        RecoveryHistory.EMPTY),
                 "why",
                 "orders",
                 "--color",
@@ -151,7 +161,10 @@ class ReadinessCommandsTest {
 
     @Test
     void whyPrintsRemarksBeforeTheForecast() {
-        run(WhyDocument.of(READY, List.of("nobody can write: …"), List.of(), RecoveryHistory.EMPTY), "why", "orders");
+        run(
+                WhyDocument.of(READY_CLUSTER, List.of("nobody can write: …"), List.of(), RecoveryHistory.EMPTY),
+                "why",
+                "orders");
         assertThat(terminal.stdout()).startsWith("nobody can write: …\n\nIf db1:3306 died now, it would be recovered");
     }
 }

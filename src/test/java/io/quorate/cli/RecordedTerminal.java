@@ -61,7 +61,7 @@ final class RecordedTerminal implements Terminal {
     }
 
     @Override
-    public boolean pause(Duration length) {
+    public boolean pause(Duration duration) {
         return pauses-- > 0;
     }
 

@@ -16,11 +16,12 @@ final class SampleNode {
             "[{\"ClusterName\":\"db1:3306\",\"ClusterAlias\":\"shop\",\"CountInstances\":3},"
                     + "{\"ClusterName\":\"pay1:3306\",\"ClusterAlias\":\"pay1:3306\",\"CountInstances\":2}]";
     private static final String TOPOLOGY = "\"db1:3306   [0s,ok]\\n+ db2:3306 [1s,ok]\"";
-    private static final String DETAILS = "{\"ClusterName\":\"db1:3306\",\"ClusterAlias\":\"shop\"}";
-    private static final String DIAGNOSES = "[{\"AnalyzedInstanceKey\":" + key("db1") + ",\"ClusterDetails\":" + DETAILS
-            + ",\"Analysis\":\"DeadMaster\",\"StructureAnalysis\":null,\"Description\":\"It is dead\"},"
-            + "{\"AnalyzedInstanceKey\":" + key("db2") + ",\"ClusterDetails\":" + DETAILS
-            + ",\"Analysis\":\"NoProblem\",\"StructureAnalysis\":[\"NoLoggingReplicasStructureWarning\"]}]";
+    private static final String CLUSTER_DETAILS = "{\"ClusterName\":\"db1:3306\",\"ClusterAlias\":\"shop\"}";
+    private static final String DIAGNOSES =
+            "[{\"AnalyzedInstanceKey\":" + key("db1") + ",\"ClusterDetails\":" + CLUSTER_DETAILS
+                    + ",\"Analysis\":\"DeadMaster\",\"StructureAnalysis\":null,\"Description\":\"It is dead\"},"
+                    + "{\"AnalyzedInstanceKey\":" + key("db2") + ",\"ClusterDetails\":" + CLUSTER_DETAILS
+                    + ",\"Analysis\":\"NoProblem\",\"StructureAnalysis\":[\"NoLoggingReplicasStructureWarning\"]}]";
 
     private SampleNode() {}
 
@@ -28,12 +29,13 @@ final class SampleNode {
         return "{\"Hostname\":\"" + host + "\",\"Port\":3306}";
     }
 
-    private static String server(String host, String source, int threads, String error, String dataCenter) {
+    private static String server(String host, String source, int threadState, String error, String dataCenter) {
         return "{\"Key\":" + key(host)
                 + ",\"ServerUUID\":\"u\",\"Version\":\"8.0.31\",\"ReadOnly\":false,\"MasterKey\":"
-                + source + ",\"ReplicationSQLThreadState\":" + threads + ",\"ReplicationIOThreadState\":" + threads
-                + ",\"ReplicationSQLThreadRuning\":" + (threads == 1)
-                + ",\"ReplicationIOThreadRuning\":" + (threads == 1)
+                + source + ",\"ReplicationSQLThreadState\":" + threadState + ",\"ReplicationIOThreadState\":"
+                + threadState
+                + ",\"ReplicationSQLThreadRuning\":" + (threadState == 1)
+                + ",\"ReplicationIOThreadRuning\":" + (threadState == 1)
                 + ",\"LastSQLError\":\"\",\"LastIOError\":\"" + error
                 + "\",\"GtidErrant\":\"uuid:1-2\",\"DataCenter\":\""
                 + dataCenter
@@ -49,7 +51,7 @@ final class SampleNode {
         return switch (elements.get(0)) {
             case "clusters" -> Reply.json("[\"db1:3306\",\"pay1:3306\"]");
             case "clusters-info" -> Reply.json(CLUSTERS);
-            case "cluster-info" -> Reply.json(DETAILS);
+            case "cluster-info" -> Reply.json(CLUSTER_DETAILS);
             case "search",
                     "all-instances",
                     "instance-replicas",

@@ -33,7 +33,7 @@ class ZshCompletionTest {
             """;
 
     /** A stub client that gives the completion its cluster and server names. */
-    private static final String CLIENT = """
+    private static final String STUB_CLIENT = """
             #!/bin/sh
             case "$1" in
               clusters-alias) echo "db1:3306,shop"; echo 'db9:3306,pay$(echo a,b)' ;;
@@ -45,13 +45,13 @@ class ZshCompletionTest {
     private Path folder;
 
     @BeforeEach
-    void write() throws IOException {
+    void writeScripts() throws IOException {
         if (!Files.isExecutable(ZSH)) {
             Assumptions.abort("zsh is not installed here (" + ZSH + ")");
         }
         Files.writeString(
                 folder.resolve("_quorate-client"), Completion.script("zsh", CommandTable.read(), "quorate-client"));
-        Path client = Files.writeString(folder.resolve("quorate-client"), CLIENT);
+        Path client = Files.writeString(folder.resolve("quorate-client"), STUB_CLIENT);
         assertThat(client.toFile().setExecutable(true)).isTrue();
         Files.writeString(folder.resolve("typing.zsh"), COMPLETION_DRIVER);
     }
@@ -67,14 +67,16 @@ class ZshCompletionTest {
         "quorate-client clusters --output ta, quorate-client clusters --output table",
         "quorate-client register-candidate -R prefer_, quorate-client register-candidate -R prefer_not",
     })
-    void completesCommandsOptionsAndNames(String typed, String expected) throws IOException, InterruptedException {
+    void completesCommandsOptionsAndNames(String typedLine, String expected) throws IOException, InterruptedException {
         Path output = folder.resolve("output");
         Process zsh = new ProcessBuilder(
-                        ZSH.toString(), "-f", folder.resolve("typing.zsh").toString(), folder.toString(), typed)
+                        ZSH.toString(), "-f", folder.resolve("typing.zsh").toString(), folder.toString(), typedLine)
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();
-        assertThat(zsh.waitFor(60, TimeUnit.SECONDS)).as("zsh exits within 60 seconds").isTrue();
+        assertThat(zsh.waitFor(60, TimeUnit.SECONDS))
+                .as("zsh exits within 60 seconds")
+                .isTrue();
         assertThat(Files.readString(output, StandardCharsets.UTF_8)).contains(expected);
     }
 }

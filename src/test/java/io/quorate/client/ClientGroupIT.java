@@ -16,50 +16,51 @@ import org.junit.jupiter.api.Test;
 class ClientGroupIT {
 
     private static final Network NETWORK = new LoopbackNetwork(3);
-    private static final NodeGroup GROUP = NodeGroup.of(NETWORK, NodeOptions.classes());
+    private static final NodeGroup RAFT_CLUSTER = NodeGroup.of(NETWORK, NodeOptions.fromClasspath());
     private static final ServerKey DB1 = ServerKey.parse("db1.invalid");
 
     @BeforeAll
     static void start() {
-        GROUP.start();
+        RAFT_CLUSTER.start();
     }
 
     @AfterAll
     static void stop() {
-        GROUP.close();
+        RAFT_CLUSTER.close();
         NETWORK.close();
     }
 
     private static String address(ClusterNode node) {
-        return "http://" + node.http().getAddress().getHostAddress() + ":"
-                + node.http().getPort();
+        return "http://" + node.httpAddress().getAddress().getHostAddress() + ":"
+                + node.httpAddress().getPort();
     }
 
     private static ClientSettings settingsForAllNodes() {
-        return ClientSettings.of(
-                        GROUP.nodes().stream().map(ClientGroupIT::address).toArray(String[]::new))
+        return ClientSettings.of(RAFT_CLUSTER.nodes().stream()
+                        .map(ClientGroupIT::address)
+                        .toArray(String[]::new))
                 .withPatience(Duration.ofMinutes(1));
     }
 
     @Test
     void switchesToTheNewLeaderAfterTheOldOneIsKilled() {
         QuorateClient client = QuorateClient.of(settingsForAllNodes());
-        ClusterNode old = GROUP.leader();
-        assertThat(QuorateClient.await(client.endpoint())).hasToString(address(old) + "/api");
+        ClusterNode oldLeader = RAFT_CLUSTER.leader();
+        assertThat(QuorateClient.await(client.endpoint())).hasToString(address(oldLeader) + "/api");
         QuorateClient.await(client.notes().tag(DB1, "before=killed"));
-        old.kill();
+        oldLeader.kill();
         QuorateClient.await(client.notes().tag(DB1, "after=killed"));
         assertThat(QuorateClient.await(client.notes().tags(DB1))).containsExactly("after=killed", "before=killed");
         assertThat(QuorateClient.await(client.endpoint()))
-                .hasToString(address(GROUP.leaderAmong(GROUP.others(old))) + "/api");
-        old.start();
-        GROUP.awaitHealthy();
+                .hasToString(address(RAFT_CLUSTER.leaderAmong(RAFT_CLUSTER.others(oldLeader))) + "/api");
+        oldLeader.start();
+        RAFT_CLUSTER.awaitHealthy();
     }
 
     @Test
     void sendsChangesThroughAFollowerAsTheOnlyEndpoint() {
         QuorateClient client = QuorateClient.forOneQuestion(
-                ClientSettings.of(address(GROUP.anyFollower())).withPatience(Duration.ofMinutes(1)));
+                ClientSettings.of(address(RAFT_CLUSTER.anyFollower())).withPatience(Duration.ofMinutes(1)));
         QuorateClient.await(client.recoveries().disable());
         assertThat(QuorateClient.await(client.recoveries().areEnabled())).isFalse();
         QuorateClient.await(client.recoveries().enable());

@@ -92,7 +92,7 @@ class ClientTlsTest {
         }
     }
 
-    private static void keytool(String command, String alias, Path store, String... more)
+    private static void keytool(String command, String alias, Path store, String... extraArguments)
             throws IOException, InterruptedException {
         List<String> line = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
@@ -103,7 +103,7 @@ class ClientTlsTest {
                 store.toString(),
                 "-storepass",
                 PASSWORD));
-        line.addAll(List.of(more));
+        line.addAll(List.of(extraArguments));
         Process process = new ProcessBuilder(line).redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as(output).isZero();
@@ -139,10 +139,11 @@ class ClientTlsTest {
 
     @Test
     void refusesAnUntrustedServerCertificate() {
-        SSLContext distrustful = ClientTls.context(file("client.crt"), "", file("client.crt"), file("client.key"));
+        SSLContext contextWithWrongCa =
+                ClientTls.context(file("client.crt"), "", file("client.crt"), file("client.key"));
         for (Function<ClientSettings, QuorateClient> factory : clientFactories()) {
             assertThatThrownBy(
-                            () -> QuorateClient.await(factory.apply(settings().withTls(distrustful))
+                            () -> QuorateClient.await(factory.apply(settings().withTls(contextWithWrongCa))
                                     .nodes()
                                     .leader()))
                     .isInstanceOf(QuorateException.NoLeader.class)

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests the parsing of response documents and server keys, and the encoding of paths. */
 class DocumentsTest {
 
-    private static final String OUTLOOK = """
+    private static final String FORECAST_JSON = """
             {"instance":"db1:3306","code":"dead_primary","isSupposed":false,"isRepaired":false,"obstacle":"cluster_filter",
              "checks":[{"gate":"evidence","result":"pass","seen":"3 lost it","setBy":null,"remedy":null},
               {"gate":"cluster_filter","result":"fail","seen":"no entry","setBy":"RecoverMasterClusterFilters","remedy":"add it"}],
@@ -76,15 +76,15 @@ class DocumentsTest {
              "remedy":"quorate-client policy shop set recoverPrimary=true","primary":"db1:3306","successor":"db2:3306",
              "risk":"nothing","warnings":[{"kind":"lag","sentence":"db3:3306 lags"}]}
             """;
-        Readiness listed = Readiness.of(json(summary));
-        assertThat(listed.isFine()).isFalse();
-        assertThat(listed.primary()).contains(new ServerKey("db1", 3306));
-        assertThat(listed.warnings()).containsExactly("db3:3306 lags");
-        assertThat(listed.outlooks()).isEmpty();
-        Readiness detailed = Readiness.of(json("{\"summary\":" + summary + ",\"primary\":" + OUTLOOK
+        Readiness summaryReadiness = Readiness.of(json(summary));
+        assertThat(summaryReadiness.isFine()).isFalse();
+        assertThat(summaryReadiness.primary()).contains(new ServerKey("db1", 3306));
+        assertThat(summaryReadiness.warnings()).containsExactly("db3:3306 lags");
+        assertThat(summaryReadiness.outlooks()).isEmpty();
+        Readiness detailedReadiness = Readiness.of(json("{\"summary\":" + summary + ",\"primary\":" + FORECAST_JSON
                 + ",\"intermediates\":[{\"instance\":\"db3:3306\",\"obstacle\":null}]}"));
-        assertThat(detailed.remedy()).isEqualTo(listed.remedy());
-        assertThat(detailed.outlooks())
+        assertThat(detailedReadiness.remedy()).isEqualTo(summaryReadiness.remedy());
+        assertThat(detailedReadiness.outlooks())
                 .extracting(Outlook::server)
                 .map(ServerKey::host)
                 .containsExactly("db1", "db3");
@@ -92,8 +92,8 @@ class DocumentsTest {
 
     @Test
     void readsWhyAClusterIsNotRecovered() {
-        Why why = Why.of(json("{\"cluster\":\"db1:3306\",\"alias\":\"shop\",\"remarks\":[],\"failures\":[" + OUTLOOK
-                + "],\"primary\":null,\"lastRecovery\":null,\"steps\":[]}"));
+        Why why = Why.of(json("{\"cluster\":\"db1:3306\",\"alias\":\"shop\",\"remarks\":[],\"failures\":["
+                + FORECAST_JSON + "],\"primary\":null,\"lastRecovery\":null,\"steps\":[]}"));
         assertThat(why.primary()).isEmpty();
         assertThat(why.failures()).singleElement().satisfies(failure -> {
             assertThat(failure.gates()).extracting(Outlook.Gate::result).containsExactly("pass", "fail");

@@ -54,9 +54,9 @@ class QuorateClientTest {
 
     private QuorateClient client(ClientSettings settings) {
         // Long timeouts keep the tests from failing on a busy machine.
-        ClientSettings slow =
+        ClientSettings withLongTimeouts =
                 settings.withConnectTimeout(Duration.ofSeconds(60)).withLeaderTimeout(Duration.ofSeconds(60));
-        return clientFactory.open().apply(slow);
+        return clientFactory.open().apply(withLongTimeouts);
     }
 
     private QuorateClient singleNodeClient() {
@@ -72,8 +72,8 @@ class QuorateClientTest {
         return QuorateClient.await(future.orTimeout(120, java.util.concurrent.TimeUnit.SECONDS));
     }
 
-    private static Reply leaderCheckReply(boolean leads) {
-        return leads ? Reply.json("\"OK\"") : Reply.json(404, "\"Not leader\"");
+    private static Reply leaderCheckReply(boolean isLeader) {
+        return isLeader ? Reply.json("\"OK\"") : Reply.json(404, "\"Not leader\"");
     }
 
     @Test
@@ -142,8 +142,10 @@ class QuorateClientTest {
     void retriesAReadAfterABrokenConnection() {
         AtomicInteger attempts = new AtomicInteger();
         firstNode.script(request -> attempts.incrementAndGet() < 3 ? Reply.broken() : Reply.json("[\"a=1\"]"));
-        QuorateClient retrying = client(ClientSettings.of(firstNode.address()).withPatience(Duration.ofSeconds(30)));
-        assertThat(await(retrying.notes().tags(new ServerKey("db1", 3306)))).containsExactly("a=1");
+        QuorateClient retryingClient =
+                client(ClientSettings.of(firstNode.address()).withPatience(Duration.ofSeconds(30)));
+        assertThat(await(retryingClient.notes().tags(new ServerKey("db1", 3306))))
+                .containsExactly("a=1");
         assertThat(attempts.get()).isGreaterThanOrEqualTo(3);
     }
 
@@ -151,8 +153,9 @@ class QuorateClientTest {
     void retriesAMetadataChangeWithTheSameRequestId() {
         AtomicInteger attempts = new AtomicInteger();
         firstNode.script(request -> attempts.incrementAndGet() == 1 ? Reply.broken() : Reply.ok(DB2_KEY));
-        QuorateClient retrying = client(ClientSettings.of(firstNode.address()).withPatience(Duration.ofSeconds(30)));
-        await(retrying.notes().tag(new ServerKey("db2", 3306), "role=backup & more"));
+        QuorateClient retryingClient =
+                client(ClientSettings.of(firstNode.address()).withPatience(Duration.ofSeconds(30)));
+        await(retryingClient.notes().tag(new ServerKey("db2", 3306), "role=backup & more"));
         List<Request> request = firstNode.requests();
         assertThat(request).hasSize(2);
         assertThat(request.get(0).method()).isEqualTo("POST");
@@ -166,8 +169,9 @@ class QuorateClientTest {
     void retriesAnOperationWithTheSameRequestId() {
         AtomicInteger attempts = new AtomicInteger();
         firstNode.script(request -> attempts.incrementAndGet() == 1 ? Reply.broken() : Reply.ok(DB2_KEY));
-        QuorateClient retrying = client(ClientSettings.of(firstNode.address()).withPatience(Duration.ofSeconds(30)));
-        await(retrying.operations().stopReplica(new ServerKey("db2", 3306)));
+        QuorateClient retryingClient =
+                client(ClientSettings.of(firstNode.address()).withPatience(Duration.ofSeconds(30)));
+        await(retryingClient.operations().stopReplica(new ServerKey("db2", 3306)));
         List<Request> request = firstNode.requests();
         assertThat(request).hasSize(2);
         assertThat(request.get(0).header("X-Request-Id"))
@@ -179,8 +183,9 @@ class QuorateClientTest {
     void doesNotRetryAnOperationWhoseOutcomeTheNodeReportsAsUnknown() {
         firstNode.script(request ->
                 Reply.error(500, "It is not known whether this took effect: n1 began it under request id r1", "null"));
-        QuorateClient retrying = client(ClientSettings.of(firstNode.address()).withPatience(Duration.ofSeconds(30)));
-        assertThatThrownBy(() -> await(retrying.operations().stopReplica(new ServerKey("db2", 3306))))
+        QuorateClient retryingClient =
+                client(ClientSettings.of(firstNode.address()).withPatience(Duration.ofSeconds(30)));
+        assertThatThrownBy(() -> await(retryingClient.operations().stopReplica(new ServerKey("db2", 3306))))
                 .isInstanceOf(QuorateException.OutcomeUnknown.class)
                 .hasMessageEndingWith("n1 began it under request id r1");
         assertThat(firstNode.requests()).hasSize(1);
@@ -215,8 +220,8 @@ class QuorateClientTest {
         firstNode.script(
                 request -> Reply.error(500, "It is not known whether this took effect: leadership was lost", "null")
                         .withRequestId(request.header("X-Request-Id").orElse("")));
-        Call once = Call.unrepeatable("recover/db1/3306");
-        assertThatThrownBy(() -> await(singleNodeClient().call(once)))
+        Call unrepeatableCall = Call.unrepeatable("recover/db1/3306");
+        assertThatThrownBy(() -> await(singleNodeClient().call(unrepeatableCall)))
                 .isInstanceOf(QuorateException.OutcomeUnknown.class)
                 .hasMessage("It is not known whether this took effect: leadership was lost");
         assertThat(firstNode.requests()).hasSize(1);

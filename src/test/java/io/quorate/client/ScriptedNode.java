@@ -73,7 +73,7 @@ public final class ScriptedNode implements AutoCloseable {
     private final List<Request> requests = Collections.synchronizedList(new ArrayList<>());
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile Function<Request, Reply> script = request -> NOT_FOUND;
-    private final Map<String, Reply> answers = new ConcurrentHashMap<>();
+    private final Map<String, Reply> fixedReplies = new ConcurrentHashMap<>();
 
     public ScriptedNode() {
         try {
@@ -92,7 +92,7 @@ public final class ScriptedNode implements AutoCloseable {
 
     /** Sets the reply for a path and query after {@code /api/}. Other requests go to {@link #script}. */
     public ScriptedNode answer(String uri, Reply reply) {
-        answers.put(uri, reply);
+        fixedReplies.put(uri, reply);
         return this;
     }
 
@@ -135,7 +135,7 @@ public final class ScriptedNode implements AutoCloseable {
                 headers,
                 new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
         requests.add(request);
-        Reply reply = Optional.ofNullable(answers.get(uri)).orElseGet(() -> script.apply(request));
+        Reply reply = Optional.ofNullable(fixedReplies.get(uri)).orElseGet(() -> script.apply(request));
         if (reply.dropsConnection()) {
             // Closing the exchange before sending headers closes the connection.
             exchange.close();

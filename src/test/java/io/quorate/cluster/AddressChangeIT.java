@@ -39,13 +39,16 @@ class AddressChangeIT {
         NETWORK.nodeHosts().forEach(nodeHost -> ADDRESSES.add(nodeHost.peerAddress()));
         writeHosts();
         group = NodeGroup.of(
-                NETWORK, NodeOptions.classes().withJvm("-Djdk.net.hosts.file=" + hosts()), NAMES, Map.of());
+                NETWORK,
+                NodeOptions.fromClasspath().withJvmOption("-Djdk.net.hosts.file=" + hostsFile()),
+                NAMES,
+                Map.of());
         group.nodes().forEach(node -> {
             String name = NAMES.get(node.number());
             node.file()
-                    .set("RaftBind", NodeFile.text(name))
-                    .set("ListenAddress", NodeFile.text(name + ":" + NETWORK.httpPort()))
-                    .set("HTTPAdvertise", NodeFile.text("http://" + name + ":" + NETWORK.httpPort()));
+                    .set("RaftBind", NodeConfigFile.jsonString(name))
+                    .set("ListenAddress", NodeConfigFile.jsonString(name + ":" + NETWORK.httpPort()))
+                    .set("HTTPAdvertise", NodeConfigFile.jsonString("http://" + name + ":" + NETWORK.httpPort()));
         });
         group.start();
         keyClient = new KeyClient(group);
@@ -57,7 +60,7 @@ class AddressChangeIT {
         NETWORK.close();
     }
 
-    private static Path hosts() {
+    private static Path hostsFile() {
         return folder.resolve("hosts");
     }
 
@@ -65,8 +68,8 @@ class AddressChangeIT {
         List<String> lines = new ArrayList<>(List.of("127.0.0.1 localhost"));
         IntStream.range(0, SIZE).forEach(i -> lines.add(ADDRESSES.get(i) + " " + NAMES.get(i)));
         try {
-            Path next = Files.write(folder.resolve("hosts.new"), lines);
-            Files.move(next, hosts(), StandardCopyOption.REPLACE_EXISTING);
+            Path temporaryFile = Files.write(folder.resolve("hosts.new"), lines);
+            Files.move(temporaryFile, hostsFile(), StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

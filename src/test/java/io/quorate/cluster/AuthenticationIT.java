@@ -28,16 +28,16 @@ class AuthenticationIT {
     private static final Network NETWORK = new LoopbackNetwork(4);
     private static final NodeGroup GROUP = NodeGroup.of(
             NETWORK,
-            NodeOptions.classes()
+            NodeOptions.fromClasspath()
                     .with("AuthenticationMethod", "\"multi\"")
-                    .with("HTTPAuthUser", NodeFile.text(USER))
-                    .with("HTTPAuthPassword", NodeFile.text(PASSWORD)));
+                    .with("HTTPAuthUser", NodeConfigFile.jsonString(USER))
+                    .with("HTTPAuthPassword", NodeConfigFile.jsonString(PASSWORD)));
 
     @BeforeAll
     static void start() {
         GROUP.nodes().forEach(node -> node.useCredentials(USER, PASSWORD));
-        String nodes =
-                NodeFile.list(members().stream().map(ClusterNode::raftAddress).toList());
+        String nodes = NodeConfigFile.jsonArray(
+                members().stream().map(ClusterNode::raftAddress).toList());
         members().forEach(node -> node.file().set("RaftNodes", nodes));
         GROUP.node(2).file().set("AuthenticationMethod", "\"basic\"");
         GROUP.start(members());
@@ -82,16 +82,19 @@ class AuthenticationIT {
     @Test
     @Order(1)
     void aFollowerForwardsAnAuthenticatedWriteExactlyOnce() {
-        String user = PlainHttp.basic(USER, PASSWORD);
+        String authorization = PlainHttp.basicAuthHeader(USER, PASSWORD);
         // The first leader writes the key quorate/series, which also increments the revision.
         GROUP.await("the key quorate/series exists", () -> keys().contains("\"quorate/series\""));
         long revision = revision();
         for (ClusterNode follower : followers()) {
-            Response written = request(follower, "POST", "/hraftd/key", user, "{\"by\":\"" + follower.number() + "\"}");
-            assertThat(written.status()).as(written.body()).isEqualTo(200);
-            Response tagged = request(follower, "GET", "/api/tag/db1/3306?tag=by%3D" + follower.number(), user, "");
-            assertThat(tagged.status()).as(tagged.body()).isEqualTo(200);
-            assertThat(request(follower, "GET", "/api/tags/db1/3306", user, "").body())
+            Response writeResponse =
+                    request(follower, "POST", "/hraftd/key", authorization, "{\"by\":\"" + follower.number() + "\"}");
+            assertThat(writeResponse.status()).as(writeResponse.body()).isEqualTo(200);
+            Response tagResponse =
+                    request(follower, "GET", "/api/tag/db1/3306?tag=by%3D" + follower.number(), authorization, "");
+            assertThat(tagResponse.status()).as(tagResponse.body()).isEqualTo(200);
+            assertThat(request(follower, "GET", "/api/tags/db1/3306", authorization, "")
+                            .body())
                     .isEqualTo("[\"by=" + follower.number() + "\"]");
         }
         assertThat(revision()).isEqualTo(revision + followers().size());
@@ -103,49 +106,60 @@ class AuthenticationIT {
     }
 
     private static String keys() {
-        return request(GROUP.leaderAmong(members()), "GET", "/hraftd/list", PlainHttp.basic(USER, PASSWORD), "")
+        return request(
+                        GROUP.leaderAmong(members()),
+                        "GET",
+                        "/hraftd/list",
+                        PlainHttp.basicAuthHeader(USER, PASSWORD),
+                        "")
                 .body();
     }
 
     @Test
     @Order(2)
     void aFollowerRefusesWritesFromAnonymousAndReadOnlyUsers() {
-        String before = state();
+        String before = keysAndTags();
         for (ClusterNode follower : followers()) {
             assertThat(request(follower, "GET", "/api/tag/db1/3306?tag=x%3Dy", NO_CREDENTIALS, "")
                             .status())
                     .isEqualTo(401);
-            assertThat(request(follower, "POST", "/hraftd/key", PlainHttp.basic(USER, "wrong"), "{\"x\":\"y\"}")
+            assertThat(request(
+                                    follower,
+                                    "POST",
+                                    "/hraftd/key",
+                                    PlainHttp.basicAuthHeader(USER, "wrong"),
+                                    "{\"x\":\"y\"}")
                             .status())
                     .isEqualTo(401);
-            String reader = PlainHttp.basic("readonly", "anything");
-            boolean knowsReaders = follower.number() != 2;
-            Response read = request(follower, "GET", "/api/tags/db1/3306", reader, "");
-            assertThat(read.status()).isEqualTo(knowsReaders ? 200 : 401);
-            Response refused = request(follower, "GET", "/api/tag/db1/3306?tag=x%3Dy", reader, "");
-            assertThat(refused.status()).isEqualTo(knowsReaders ? 500 : 401);
-            assertThat(refused.body()).contains(knowsReaders ? "Unauthorized" : "Not Authorized");
-            Response key = request(follower, "POST", "/hraftd/key", reader, "{\"x\":\"y\"}");
-            assertThat(key.status()).isEqualTo(knowsReaders ? 403 : 401);
+            String readOnlyAuthorization = PlainHttp.basicAuthHeader("readonly", "anything");
+            boolean hasReadOnlyUser = follower.number() != 2;
+            Response read = request(follower, "GET", "/api/tags/db1/3306", readOnlyAuthorization, "");
+            assertThat(read.status()).isEqualTo(hasReadOnlyUser ? 200 : 401);
+            Response refused = request(follower, "GET", "/api/tag/db1/3306?tag=x%3Dy", readOnlyAuthorization, "");
+            assertThat(refused.status()).isEqualTo(hasReadOnlyUser ? 500 : 401);
+            assertThat(refused.body()).contains(hasReadOnlyUser ? "Unauthorized" : "Not Authorized");
+            Response keyResponse = request(follower, "POST", "/hraftd/key", readOnlyAuthorization, "{\"x\":\"y\"}");
+            assertThat(keyResponse.status()).isEqualTo(hasReadOnlyUser ? 403 : 401);
         }
-        assertThat(state()).isEqualTo(before);
+        assertThat(keysAndTags()).isEqualTo(before);
     }
 
-    private static String state() {
+    private static String keysAndTags() {
         ClusterNode leader = GROUP.leaderAmong(members());
-        String user = PlainHttp.basic(USER, PASSWORD);
-        return request(leader, "GET", "/hraftd/list", user, "").body()
-                + request(leader, "GET", "/api/tags/db1/3306", user, "").body();
+        String authorization = PlainHttp.basicAuthHeader(USER, PASSWORD);
+        return request(leader, "GET", "/hraftd/list", authorization, "").body()
+                + request(leader, "GET", "/api/tags/db1/3306", authorization, "")
+                        .body();
     }
 
     @Test
     @Order(3)
     void aForwardedRequestCarriesTheCredentialsAndClientAddress() {
-        String client = PlainHttp.basic(USER, PASSWORD) + "X-Forwarded-For: 192.0.2.7\r\n";
+        String clientHeaders = PlainHttp.basicAuthHeader(USER, PASSWORD) + "X-Forwarded-For: 192.0.2.7\r\n";
         for (ClusterNode follower : followers()) {
-            Response seen = request(follower, "GET", "/api/headers?consistency=leader", client, "");
-            assertThat(seen.status()).as(seen.body()).isEqualTo(200);
-            assertThat(seen.body())
+            Response response = request(follower, "GET", "/api/headers?consistency=leader", clientHeaders, "");
+            assertThat(response.status()).as(response.body()).isEqualTo(200);
+            assertThat(response.body())
                     .containsPattern("\"X-Forwarded-For\":\\[\"192\\.0\\.2\\.7, 127\\.[0-9.]+\"\\]")
                     .contains("\"Authorization\":[\"***\"]")
                     .contains("\"X-Quorate-Forwarded\":[\"" + follower.raftAddress());
@@ -155,26 +169,30 @@ class AuthenticationIT {
     @Test
     @Order(4)
     void aJoiningNodeMustAuthenticate() {
-        ClusterNode newcomer = GROUP.node(3);
-        newcomer.file()
+        ClusterNode joiningNode = GROUP.node(3);
+        joiningNode
+                .file()
                 .set("RaftNodes", "[]")
                 .set("HTTPAuthPassword", "\"wrong\"")
                 .set(
                         "RaftJoin",
-                        NodeFile.list(
-                                List.of("http://" + GROUP.node(0).http().getHostString() + ":" + NETWORK.httpPort())))
+                        NodeConfigFile.jsonArray(List.of(
+                                "http://" + GROUP.node(0).httpAddress().getHostString() + ":" + NETWORK.httpPort())))
                 .set("RaftJoinTimeoutSeconds", "8");
-        newcomer.start();
-        GROUP.await(newcomer + " exits", () -> !newcomer.isRunning());
-        assertThat(newcomer.process().exitValue()).isEqualTo(1);
-        assertThat(newcomer.logOutput())
+        joiningNode.start();
+        GROUP.await(joiningNode + " exits", () -> !joiningNode.isRunning());
+        assertThat(joiningNode.process().exitValue()).isEqualTo(1);
+        assertThat(joiningNode.logOutput())
                 .contains("(refused: the credentials are missing or wrong)")
                 .doesNotContain(PASSWORD);
 
-        newcomer.file().set("HTTPAuthPassword", NodeFile.text(PASSWORD)).set("RaftJoinTimeoutSeconds", "60");
-        newcomer.start();
+        joiningNode
+                .file()
+                .set("HTTPAuthPassword", NodeConfigFile.jsonString(PASSWORD))
+                .set("RaftJoinTimeoutSeconds", "60");
+        joiningNode.start();
         GROUP.await("the joining node is a voter", () -> RaftStats.voters(GROUP.leaderAmong(members())) == 4);
-        GROUP.await("the joining node is healthy", newcomer::isHealthy);
+        GROUP.await("the joining node is healthy", joiningNode::isHealthy);
     }
 
     @Test
@@ -188,9 +206,9 @@ class AuthenticationIT {
         String alice = "X-Forwarded-User: alice\r\n";
         String bob = "X-Forwarded-User: bob\r\n";
         for (ClusterNode follower : followers()) {
-            Response written =
+            Response writeResponse =
                     request(follower, "POST", "/hraftd/key", alice, "{\"proxy\":\"" + follower.number() + "\"}");
-            assertThat(written.status()).as(written.body()).isEqualTo(200);
+            assertThat(writeResponse.status()).as(writeResponse.body()).isEqualTo(200);
             assertThat(request(follower, "GET", "/api/tag/db1/3306?tag=by%3Dalice", alice, "")
                             .status())
                     .isEqualTo(200);

@@ -34,7 +34,7 @@ class BlockedNodeIT {
 
     private static NodeOptions withBlockedOutput() {
         List<String> program = new ArrayList<>(List.of("sh", "-c", WITH_BLOCKED_OUTPUT, "sh"));
-        program.addAll(NodeOptions.classes().program());
+        program.addAll(NodeOptions.fromClasspath().program());
         return new NodeOptions(program, Map.of("EnableSyslog", "true", "AuditToSyslog", "true"));
     }
 
@@ -44,7 +44,10 @@ class BlockedNodeIT {
                 NodeGroup group = NodeGroup.of(network, withBlockedOutput().with("RaftEnabled", "false"))) {
             ClusterNode node = group.node(0);
             node.start();
-            await(group, "the node reports log_output_blocked", () -> problemCodes(node).contains("log_output_blocked"));
+            await(
+                    group,
+                    "the node reports log_output_blocked",
+                    () -> problemCodes(node).contains("log_output_blocked"));
             assertThat(status(node, "/api/health")).isEqualTo(200);
 
             node.terminate();
@@ -55,7 +58,7 @@ class BlockedNodeIT {
     @Test
     @Tag("long")
     void aLeaderWithBlockedOutputAndAHungDiskIsReplacedAndExits() {
-        SmallDisk.freezingUnavailable().ifPresent(Assumptions::abort);
+        SmallDisk.whyFreezingUnavailable().ifPresent(Assumptions::abort);
         try (SmallDisk disk = SmallDisk.mountFreezable(64);
                 Network network = new LoopbackNetwork(3);
                 NodeGroup group = NodeGroup.of(
@@ -87,12 +90,12 @@ class BlockedNodeIT {
     @Test
     @Tag("long")
     void aSingleNodeReportsAHungDiskRecoversAndCanBeStopped() {
-        SmallDisk.freezingUnavailable().ifPresent(Assumptions::abort);
+        SmallDisk.whyFreezingUnavailable().ifPresent(Assumptions::abort);
         try (SmallDisk disk = SmallDisk.mountFreezable(64);
                 Network network = new LoopbackNetwork(1);
                 NodeGroup group = NodeGroup.of(
                         network,
-                        NodeOptions.classes().with("RaftEnabled", "false"),
+                        NodeOptions.fromClasspath().with("RaftEnabled", "false"),
                         List.of(network.nodeHosts().get(0).peerAddress()),
                         Map.of(0, disk.folder().resolve("data")))) {
             ClusterNode node = group.node(0);
@@ -120,17 +123,18 @@ class BlockedNodeIT {
     @Test
     @Tag("long")
     void aLeaderWithAHungHookExitsAndAnotherNodeCompletesTheFailover(@TempDir Path folder) throws IOException {
-        Path started = folder.resolve("started");
-        String hook = "if mkdir " + started + "; then while [ -d " + started + " ]; do sleep 1; done; fi";
-        NodeOptions options = NodeOptions.classes()
-                .with("PreFailoverProcesses", NodeFile.list(List.of(hook)))
+        Path hookStartedFolder = folder.resolve("started");
+        String hook =
+                "if mkdir " + hookStartedFolder + "; then while [ -d " + hookStartedFolder + " ]; do sleep 1; done; fi";
+        NodeOptions options = NodeOptions.fromClasspath()
+                .with("PreFailoverProcesses", NodeConfigFile.jsonArray(List.of(hook)))
                 .with("HookTimeoutSeconds", "3600");
         try (MonitoredCluster cluster = new MonitoredCluster(
                 TestServers.topology(ServerDistribution.MYSQL_8_0), "quorate-multi-dc.conf.json", options)) {
             cluster.start(ClusterNode::start);
             ClusterNode leader = cluster.group().node(0);
             cluster.servers().primary().kill();
-            cluster.await("the hook runs", () -> Files.exists(started));
+            cluster.await("the hook runs", () -> Files.exists(hookStartedFolder));
             assertThat(status(leader, "/api/health")).isEqualTo(200);
 
             leader.terminate();
@@ -151,7 +155,7 @@ class BlockedNodeIT {
         try {
             return !Files.readString(Path.of("/proc/" + node.process().pid() + "/status"))
                     .contains("VmSize:");
-        } catch (IOException gone) {
+        } catch (IOException processGone) {
             return true;
         }
     }

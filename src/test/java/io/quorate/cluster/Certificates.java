@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Assumptions;
 /** Creates CAs and certificates with openssl, valid for two days. Aborts the test if openssl is missing. */
 public record Certificates(Path folder) {
 
-    private static final List<String> NEW_KEY =
+    private static final List<String> NEW_KEY_OPTIONS =
             List.of("-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes");
 
     /**
@@ -23,22 +23,23 @@ public record Certificates(Path folder) {
      * @param key its private key, in PKCS #8
      * @param authority the CA's certificate
      */
-    public record Issued(Path chain, Path key, Path authority) {}
+    public record IssuedCertificate(Path chain, Path key, Path authority) {}
 
     public void createAuthority(String name) throws IOException, InterruptedException {
         List<String> arguments = new ArrayList<>(List.of("req", "-x509", "-days", "2", "-subj", "/CN=" + name));
-        arguments.addAll(NEW_KEY);
+        arguments.addAll(NEW_KEY_OPTIONS);
         arguments.addAll(List.of("-keyout", name + ".key", "-out", name + ".crt"));
         openssl(arguments);
     }
 
     /** @param subjectAltName the subject alternative name in openssl's syntax, such as {@code IP:127.0.0.1} */
-    public Issued certificate(String authority, String name, String subject) throws IOException, InterruptedException {
+    public IssuedCertificate issue(String authority, String name, String subjectAltName)
+            throws IOException, InterruptedException {
         List<String> request = new ArrayList<>(List.of("req", "-subj", "/CN=" + name));
-        request.addAll(NEW_KEY);
+        request.addAll(NEW_KEY_OPTIONS);
         request.addAll(List.of("-keyout", name + ".key", "-out", name + ".csr"));
         openssl(request);
-        Files.writeString(folder.resolve(name + ".ext"), "subjectAltName=" + subject + "\n");
+        Files.writeString(folder.resolve(name + ".ext"), "subjectAltName=" + subjectAltName + "\n");
         openssl(List.of(
                 "x509",
                 "-req",
@@ -55,7 +56,7 @@ public record Certificates(Path folder) {
                 name + ".ext",
                 "-out",
                 name + ".crt"));
-        return new Issued(
+        return new IssuedCertificate(
                 folder.resolve(name + ".crt"), folder.resolve(name + ".key"), folder.resolve(authority + ".crt"));
     }
 

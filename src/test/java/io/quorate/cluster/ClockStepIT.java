@@ -44,7 +44,7 @@ class ClockStepIT {
     private final List<SandboxServer> servers = new ArrayList<>();
     private final Path folder;
 
-    private record FakedNetwork(List<NodeHost> nodeHosts, int httpPort, int raftPort) implements Network {
+    private record PrefixedNetwork(List<NodeHost> nodeHosts, int httpPort, int raftPort) implements Network {
         @Override
         public void close() {}
     }
@@ -56,7 +56,8 @@ class ClockStepIT {
     @BeforeEach
     void requireFakeTime() {
         assumeTrue(
-                FakeClock.unavailable().isEmpty(), () -> FakeClock.unavailable().orElseThrow());
+                FakeClock.whyUnavailable().isEmpty(),
+                () -> FakeClock.whyUnavailable().orElseThrow());
     }
 
     @AfterEach
@@ -68,10 +69,10 @@ class ClockStepIT {
     @Test
     void aBackwardClockStepOnTheNodeDoesNotPreventAFailover() {
         SandboxServer primary = startServers(ServerDistribution.MARIADB_11_4, List.of());
-        FakeClock clock = clock("node");
-        try (NodeGroup group = startNodes(1, clock.prefix())) {
+        FakeClock clock = newClock("node");
+        try (NodeGroup group = startNodes(1, clock.commandPrefix())) {
             ClusterNode node = group.leader();
-            step(group, node, clock, BEHIND);
+            stepClock(group, node, clock, BEHIND);
             primary.kill();
 
             assertThat(Instant.parse(
@@ -83,44 +84,46 @@ class ClockStepIT {
     @Test
     void aDowntimeSurvivesAWrongClockAtStartupAndClockSteps() {
         SandboxServer primary = startServers(ServerDistribution.MARIADB_11_4, List.of());
-        FakeClock clock = clock("node");
-        try (NodeGroup group = startNodes(3, clock.prefix())) {
-            ClusterNode faked = group.node(0);
-            Instant until = beginDowntime(group, group.leader(), primary);
+        FakeClock clock = newClock("node");
+        try (NodeGroup group = startNodes(3, clock.commandPrefix())) {
+            ClusterNode steppedNode = group.node(0);
+            Instant downtimeEnd = beginDowntime(group, group.leader(), primary);
 
-            faked.kill();
+            steppedNode.kill();
             clock.set(AHEAD);
-            faked.start();
+            steppedNode.start();
             // A starting node forwards reads to the leader, and the downtime has expired for the node until it has
             // aligned
             // its clock. Only the node's own answer after the alignment shows the end on the faked clock.
             group.await("the restarted node honours the downtime", Duration.ofMinutes(5), () -> {
-                assertThat(faked.isRunning()).as(faked::logOutput).isTrue();
+                assertThat(steppedNode.isRunning()).as(steppedNode::logOutput).isTrue();
                 LockSupport.parkNanos(Duration.ofMillis(500).toNanos());
-                JsonNode end =
-                        get(faked, "instances/" + primary.key() + "/downtime").path("until");
-                return end.isTextual() && Instant.parse(end.asText()).isAfter(until.plus(AHEAD.dividedBy(2)));
+                JsonNode reportedEnd = get(steppedNode, "instances/" + primary.key() + "/downtime")
+                        .path("until");
+                return reportedEnd.isTextual()
+                        && Instant.parse(reportedEnd.asText()).isAfter(downtimeEnd.plus(AHEAD.dividedBy(2)));
             });
             for (Duration offset : List.of(AHEAD, Duration.ZERO, AHEAD.multipliedBy(2))) {
-                step(group, faked, clock, offset);
-                await(group, "the skew is reported", () -> isSkewed(faked, group.node(1), offset.negated()));
-                await(group, "another node reports the skew", () -> isSkewed(group.node(1), faked, offset));
-                assertThat(downtimeEnd(faked, primary)).isCloseTo(until.plus(offset), within(5, ChronoUnit.SECONDS));
+                stepClock(group, steppedNode, clock, offset);
+                await(group, "the skew is reported", () -> isSkewed(steppedNode, group.node(1), offset.negated()));
+                await(group, "another node reports the skew", () -> isSkewed(group.node(1), steppedNode, offset));
+                assertThat(downtimeEnd(steppedNode, primary))
+                        .isCloseTo(downtimeEnd.plus(offset), within(5, ChronoUnit.SECONDS));
             }
 
-            change(group, faked, "DELETE", "instances/" + primary.key() + "/downtime", "");
-            change(
+            sendChange(group, steppedNode, "DELETE", "instances/" + primary.key() + "/downtime", "");
+            sendChange(
                     group,
-                    faked,
+                    steppedNode,
                     "POST",
-                    "raft/transfer/" + get(faked, "nodes").path("self").asText(),
+                    "raft/transfer/" + get(steppedNode, "nodes").path("self").asText(),
                     "");
-            awaitReady(group, faked);
+            awaitReady(group, steppedNode);
             primary.kill();
-            awaitFailover(group, faked);
+            awaitFailover(group, steppedNode);
 
-            faked.terminate();
-            assertThat(faked.process().exitValue()).isZero();
+            steppedNode.terminate();
+            assertThat(steppedNode.process().exitValue()).isZero();
         }
     }
 
@@ -128,8 +131,8 @@ class ClockStepIT {
     @ParameterizedTest
     @CsvSource({"MARIADB_11_4, -2", "MARIADB_11_4, 2", "MYSQL_8_4, -2", "MYSQL_8_4, 2"})
     void aClockStepOnTheServersNeitherCausesNorPreventsAFailover(ServerDistribution distribution, int hours) {
-        FakeClock clock = clock("servers");
-        SandboxServer primary = startServers(distribution, clock.prefix());
+        FakeClock clock = newClock("servers");
+        SandboxServer primary = startServers(distribution, clock.commandPrefix());
         try (NodeGroup group = startNodes(1, List.of())) {
             ClusterNode node = group.leader();
             clock.set(Duration.ofHours(hours));
@@ -151,7 +154,7 @@ class ClockStepIT {
         }
     }
 
-    private FakeClock clock(String name) {
+    private FakeClock newClock(String name) {
         FakeClock clock = new FakeClock(folder.resolve(name));
         clocks.add(clock);
         return clock;
@@ -183,20 +186,21 @@ class ClockStepIT {
                         loopback.nodeHosts().get(i).clientAddress(),
                         i == 0 ? prefix : List.of()))
                 .toList();
-        NodeOptions options = NodeOptions.classes()
-                .withJvm("-Dquorate.rehearsal=false")
-                .with("MySQLTopologyUser", NodeFile.text("quorate"))
-                .with("MySQLTopologyPassword", NodeFile.text("quorate"))
-                .with("MySQLHostnameResolveMethod", NodeFile.text("none"))
-                .with("RecoverMasterClusterFilters", NodeFile.list(List.of("*")))
-                .with("FailureAgreement", NodeFile.text("quorum"))
+        NodeOptions options = NodeOptions.fromClasspath()
+                .withJvmOption("-Dquorate.rehearsal=false")
+                .with("MySQLTopologyUser", NodeConfigFile.jsonString("quorate"))
+                .with("MySQLTopologyPassword", NodeConfigFile.jsonString("quorate"))
+                .with("MySQLHostnameResolveMethod", NodeConfigFile.jsonString("none"))
+                .with("RecoverMasterClusterFilters", NodeConfigFile.jsonArray(List.of("*")))
+                .with("FailureAgreement", NodeConfigFile.jsonString("quorum"))
                 .with("RaftElectionTimeoutMillis", count == 1 ? "1000" : "3000")
                 .with("InstancePollSeconds", "1")
                 .with(
                         "DiscoverySeeds",
-                        NodeFile.list(
+                        NodeConfigFile.jsonArray(
                                 servers.stream().map(s -> s.key().toString()).toList()));
-        NodeGroup group = NodeGroup.of(new FakedNetwork(nodeHosts, loopback.httpPort(), loopback.raftPort()), options);
+        NodeGroup group =
+                NodeGroup.of(new PrefixedNetwork(nodeHosts, loopback.httpPort(), loopback.raftPort()), options);
         try {
             group.start();
             group.nodes().forEach(node -> awaitReady(group, node));
@@ -219,18 +223,18 @@ class ClockStepIT {
         await(
                 group,
                 "the leader reports that it could replace the primary",
-                () -> why(group.leader()).at("/primary/isRepaired").asBoolean());
+                () -> whyReport(group.leader()).at("/primary/isRepaired").asBoolean());
     }
 
-    private void step(NodeGroup group, ClusterNode node, FakeClock clock, Duration offset) {
+    private void stepClock(NodeGroup group, ClusterNode node, FakeClock clock, Duration offset) {
         clock.set(offset);
         await(
                 group,
                 node + " shows the new time",
                 () -> get(node, "instances/" + servers.get(1).key()).findValuesAsText("lastSeen").stream()
-                        .filter(seen -> !seen.equals("null"))
-                        .map(seen -> Duration.between(
-                                Instant.parse(seen), Instant.now().plus(offset)))
+                        .filter(lastSeen -> !lastSeen.equals("null"))
+                        .map(lastSeen -> Duration.between(
+                                Instant.parse(lastSeen), Instant.now().plus(offset)))
                         .anyMatch(age -> age.abs().toMinutes() < 10));
     }
 
@@ -243,14 +247,14 @@ class ClockStepIT {
     }
 
     private static Instant beginDowntime(NodeGroup group, ClusterNode node, SandboxServer server) {
-        Instant until = Instant.now().plus(Duration.ofHours(1));
-        change(
+        Instant downtimeEnd = Instant.now().plus(Duration.ofHours(1));
+        sendChange(
                 group,
                 node,
                 "PUT",
                 "instances/" + server.key() + "/downtime",
-                "{\"reason\":\"test\",\"until\":\"" + until + "\"}");
-        return until;
+                "{\"reason\":\"test\",\"until\":\"" + downtimeEnd + "\"}");
+        return downtimeEnd;
     }
 
     private static Instant downtimeEnd(ClusterNode node, SandboxServer server) {
@@ -262,12 +266,12 @@ class ClockStepIT {
     }
 
     private JsonNode awaitFailover(NodeGroup group, ClusterNode node) {
-        List<JsonNode> ended = new ArrayList<>();
+        List<JsonNode> endedRecoveries = new ArrayList<>();
         await(group, "a recovery has ended", () -> {
-            JsonNode last = why(node).path("lastRecovery");
-            return last.at("/result/isSuccessful").isBoolean() && ended.add(last);
+            JsonNode lastRecovery = whyReport(node).path("lastRecovery");
+            return lastRecovery.at("/result/isSuccessful").isBoolean() && endedRecoveries.add(lastRecovery);
         });
-        JsonNode recovery = ended.get(0);
+        JsonNode recovery = endedRecoveries.get(0);
         assertThat(recovery.at("/result/isSuccessful").asBoolean())
                 .as("%s", recovery)
                 .isTrue();
@@ -277,11 +281,11 @@ class ClockStepIT {
         return recovery;
     }
 
-    private JsonNode why(ClusterNode node) {
+    private JsonNode whyReport(ClusterNode node) {
         return get(node, "clusters/" + servers.get(1).key() + "/why");
     }
 
-    private static void change(NodeGroup group, ClusterNode node, String method, String path, String body) {
+    private static void sendChange(NodeGroup group, ClusterNode node, String method, String path, String body) {
         await(
                 group,
                 method + " " + path,
@@ -299,8 +303,8 @@ class ClockStepIT {
         }
     }
 
-    private static void await(NodeGroup group, String what, BooleanSupplier condition) {
-        group.await(what, () -> {
+    private static void await(NodeGroup group, String description, BooleanSupplier condition) {
+        group.await(description, () -> {
             LockSupport.parkNanos(Duration.ofMillis(150).toNanos());
             return condition.getAsBoolean();
         });

@@ -26,11 +26,11 @@ public final class ClusterNode {
 
     private final int number;
     private final Path folder;
-    private final Path data;
-    private final Optional<NodeFile> file;
+    private final Path dataFolder;
+    private final Optional<NodeConfigFile> file;
     private final List<String> command;
     private final String raftAddress;
-    private InetSocketAddress http;
+    private InetSocketAddress httpAddress;
     private String credentials = "";
     private Optional<Process> process = Optional.empty();
     private SocketFactory sockets = SocketFactory.getDefault();
@@ -44,17 +44,17 @@ public final class ClusterNode {
     ClusterNode(
             int number,
             Path folder,
-            Path data,
-            Optional<NodeFile> file,
+            Path dataFolder,
+            Optional<NodeConfigFile> file,
             List<String> command,
-            InetSocketAddress http,
+            InetSocketAddress httpAddress,
             String raftAddress) {
         this.number = number;
         this.folder = folder;
-        this.data = data;
+        this.dataFolder = dataFolder;
         this.file = file;
         this.command = List.copyOf(command);
-        this.http = http;
+        this.httpAddress = httpAddress;
         this.raftAddress = raftAddress;
     }
 
@@ -63,8 +63,8 @@ public final class ClusterNode {
         return number;
     }
 
-    public InetSocketAddress http() {
-        return http;
+    public InetSocketAddress httpAddress() {
+        return httpAddress;
     }
 
     /** The address as it appears in {@code RaftNodes}. */
@@ -73,27 +73,27 @@ public final class ClusterNode {
     }
 
     /** The configuration file. Changes take effect at the next start. */
-    NodeFile file() {
+    NodeConfigFile file() {
         return file.orElseThrow(() -> new IllegalStateException(this + " has no configuration file"));
     }
 
     void setHttpHost(String host) {
-        http = new InetSocketAddress(host, http.getPort());
+        httpAddress = new InetSocketAddress(host, httpAddress.getPort());
     }
 
     void useCredentials(String user, String password) {
-        credentials = PlainHttp.basic(user, password);
+        credentials = PlainHttp.basicAuthHeader(user, password);
     }
 
     /** The directory of the database and the Raft log. */
-    public Path data() {
-        return data;
+    public Path dataFolder() {
+        return dataFolder;
     }
 
     /** Starts the process and appends its output to that of earlier runs. */
     public void start() {
         try {
-            Files.createDirectories(data);
+            Files.createDirectories(dataFolder);
             process = Optional.of(new ProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectOutput(Redirect.appendTo(outputFile().toFile()))
@@ -112,7 +112,7 @@ public final class ClusterNode {
     public String logOutput() {
         try {
             return Files.readString(outputFile());
-        } catch (IOException notYet) {
+        } catch (IOException notCreatedYet) {
             return "";
         }
     }
@@ -124,7 +124,7 @@ public final class ClusterNode {
     /**
      * Describes the process's state for failure messages. A killed process has exit status 128 plus the signal number.
      */
-    public String state() {
+    public String describeState() {
         return process.map(p -> p.isAlive() ? "running" : "ended with status " + p.exitValue())
                 .orElse("never started");
     }
@@ -174,7 +174,7 @@ public final class ClusterNode {
         if (isRunning()) {
             throw new IllegalStateException("node " + number + " must be stopped before it is wiped");
         }
-        Folders.empty(data);
+        Folders.empty(dataFolder);
     }
 
     void useTls(SSLContext tls) {
@@ -186,7 +186,7 @@ public final class ClusterNode {
     }
 
     public PlainHttp connect(Duration timeout) {
-        return new PlainHttp(http, timeout, sockets);
+        return new PlainHttp(httpAddress, timeout, sockets);
     }
 
     /** Empty if the node does not respond. */
@@ -202,7 +202,7 @@ public final class ClusterNode {
     Optional<PlainHttp.Response> request(String method, String path, String headers, String body) {
         try (PlainHttp connection = connect()) {
             return Optional.of(connection.send(method, path, credentials + headers, body));
-        } catch (IOException none) {
+        } catch (IOException noResponse) {
             return Optional.empty();
         }
     }
@@ -226,6 +226,6 @@ public final class ClusterNode {
 
     @Override
     public String toString() {
-        return "node " + number + " at " + http;
+        return "node " + number + " at " + httpAddress;
     }
 }

@@ -15,7 +15,7 @@ final class Commands {
 
     /** @throws IllegalStateException with the command's output, if the command fails */
     static String run(String... command) {
-        Outcome outcome = outcome(List.of(command));
+        Outcome outcome = runUnchecked(List.of(command));
         if (outcome.status != 0) {
             throw new IllegalStateException(String.join(" ", command) + ": " + outcome.output.strip());
         }
@@ -24,14 +24,14 @@ final class Commands {
 
     static boolean succeeds(String... command) {
         try {
-            return outcome(List.of(command)).status == 0;
+            return runUnchecked(List.of(command)).status == 0;
         } catch (UncheckedIOException missing) {
             return false;
         }
     }
 
     /** Does not throw on a non-zero exit status. */
-    static Outcome outcome(List<String> command) {
+    static Outcome runUnchecked(List<String> command) {
         try {
             Process process =
                     new ProcessBuilder(command).redirectErrorStream(true).start();

@@ -14,13 +14,13 @@ final class ConsumerProject {
     ConsumerProject(Path folder) throws IOException {
         this.folder = folder;
         Commands.run("cp", "-r", "src/test/resources/packaging/consumer/.", folder.toString());
-        Path downloaded = Path.of(
+        Path localRepository = Path.of(
                 System.getProperty("quorate.mavenRepository", System.getProperty("user.home") + "/.m2/repository"));
         Path settings = Files.writeString(folder.resolve("settings.xml"), """
                 <settings><mirrors>
                   <mirror><id>downloaded</id><mirrorOf>*,!quorate</mirrorOf><url>%s</url></mirror>
                 </mirrors></settings>
-                """.formatted(downloaded.toUri()));
+                """.formatted(localRepository.toUri()));
         Commands.run(
                 "env",
                 "-u",

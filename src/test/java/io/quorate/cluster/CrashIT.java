@@ -12,7 +12,8 @@ class CrashIT {
 
     /** The retained Raft log spans several snapshots, as it does with large values. */
     private static final NodeGroup GROUP = NodeGroup.of(
-            NETWORK, NodeOptions.classes().with("RaftSnapshotEntries", "50").with("RaftKeepEntries", "220"));
+            NETWORK,
+            NodeOptions.fromClasspath().with("RaftSnapshotEntries", "50").with("RaftKeepEntries", "220"));
 
     @BeforeAll
     static void start() {
@@ -28,11 +29,11 @@ class CrashIT {
     @Test
     void aKilledLeaderIsReplacedAndRejoinsAfterARestart() {
         try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(GROUP, "leader-killed")) {
-            ClusterNode old = GROUP.leader();
-            old.kill();
-            GROUP.leaderAmong(GROUP.others(old));
+            ClusterNode oldLeader = GROUP.leader();
+            oldLeader.kill();
+            GROUP.leaderAmong(GROUP.others(oldLeader));
             checkedWorkload.awaitProgress();
-            old.start();
+            oldLeader.start();
             GROUP.awaitHealthy();
             checkedWorkload.awaitProgress();
             checkedWorkload.verify();
@@ -82,14 +83,14 @@ class CrashIT {
     void aWipedNodeIsReadmittedAsAVoter() {
         try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(GROUP, "wiped")) {
             ClusterNode wiped = GROUP.anyFollower();
-            long before = RaftStats.configurationIndex(GROUP.leader());
+            long configurationIndexBefore = RaftStats.configurationIndex(GROUP.leader());
             wiped.kill();
             wiped.wipe();
             wiped.start();
             GROUP.awaitHealthy();
             GROUP.await(
                     wiped + " is readmitted as a voter",
-                    () -> RaftStats.configurationIndex(GROUP.leader()) > before
+                    () -> RaftStats.configurationIndex(GROUP.leader()) > configurationIndexBefore
                             && RaftStats.voters(GROUP.leader()) == 3);
             List<ClusterNode> others = GROUP.others(wiped);
             others.get(0).kill();

@@ -39,9 +39,9 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class DashboardsIT {
 
-    private static final String SHOP = "Cluster,name=shop";
+    private static final String SHOP_MBEAN = "Cluster,name=shop";
     private static final List<Notification> NOTIFICATIONS = new CopyOnWriteArrayList<>();
-    private static final List<AutoCloseable> STARTED = new ArrayList<>();
+    private static final List<AutoCloseable> RESOURCES = new ArrayList<>();
 
     @TempDir
     private static Path folder;
@@ -54,41 +54,43 @@ class DashboardsIT {
 
     @BeforeAll
     static void start() throws Exception {
-        servers = started(TestServers.lease(
+        servers = closeAfterAll(TestServers.lease(
                         TestServers.topology(ServerDistribution.MYSQL_8_0).replicas(2)))
                 .servers();
-        ScriptedNode failingConsul = started(new ScriptedNode());
-        NodeOptions options = NodeOptions.classes()
+        ScriptedNode failingConsul = closeAfterAll(new ScriptedNode());
+        NodeOptions options = NodeOptions.fromClasspath()
                 .with("MySQLTopologyUser", "\"quorate\"")
                 .with("MySQLTopologyPassword", "\"quorate\"")
                 .with("MySQLHostnameResolveMethod", "\"none\"")
                 .with("InstancePollSeconds", "1")
                 .with(
                         "DiscoverySeeds",
-                        NodeFile.list(List.of(servers.primary().key().toString())))
+                        NodeConfigFile.jsonArray(List.of(servers.primary().key().toString())))
                 .with("DetectClusterAliasQuery", "\"SELECT 'shop'\"")
                 .with("RecoverMasterClusterFilters", "[\"*\"]")
                 .with(
                         "PreFailoverProcesses",
-                        NodeFile.list(
+                        NodeConfigFile.jsonArray(
                                 List.of("for i in $(seq 600); do [ -e " + folder + "/go ] && break; sleep 0.2; done")))
-                .with("ConsulAddress", NodeFile.text(failingConsul.address().substring("http://".length())))
+                .with(
+                        "ConsulAddress",
+                        NodeConfigFile.jsonString(failingConsul.address().substring("http://".length())))
                 .with("PrometheusPerServer", "true")
                 .with("JmxListenAddress", "\"127.0.0.1:0\"")
                 .with("JmxUser", "\"dba\"")
                 .with("JmxPassword", "\"jmx-secret\"");
-        group = started(NodeGroup.of(started(new LoopbackNetwork(3)), options));
-        prometheus = started(new Prometheus(
+        group = closeAfterAll(NodeGroup.of(closeAfterAll(new LoopbackNetwork(3)), options));
+        prometheus = closeAfterAll(new Prometheus(
                 folder, group.nodes().stream().map(DashboardsIT::address).toList()));
         group.start();
-        console = started(new TmuxConsole(folder, "QUORATE_API=http://" + address(group.leader())));
+        console = closeAfterAll(new TmuxConsole(folder, "QUORATE_API=http://" + address(group.leader())));
         Matcher port = Pattern.compile("Remote JMX listens on \\S+:(\\d+)")
                 .matcher(group.anyFollower().logOutput());
         assertThat(port.find()).isTrue();
         jmx = new JmxClient(Integer.parseInt(port.group(1)), "dba", "jmx-secret");
         await().atMost(Duration.ofSeconds(60))
                 .ignoreExceptions()
-                .until(() -> jmx.get(SHOP, "ServerCount").equals(3));
+                .until(() -> jmx.get(SHOP_MBEAN, "ServerCount").equals(3));
         jmx.server()
                 .addNotificationListener(
                         JmxClient.name("Node"),
@@ -97,35 +99,37 @@ class DashboardsIT {
                         null);
     }
 
-    private static <T extends AutoCloseable> T started(T part) {
-        STARTED.add(0, part);
-        return part;
+    private static <T extends AutoCloseable> T closeAfterAll(T resource) {
+        RESOURCES.add(0, resource);
+        return resource;
     }
 
     @AfterAll
     static void stop() {
-        assertAll(STARTED.stream().map(part -> part::close));
+        assertAll(RESOURCES.stream().map(resource -> resource::close));
     }
 
     private static String address(ClusterNode node) {
-        return node.http().getAddress().getHostAddress() + ":" + node.http().getPort();
+        return node.httpAddress().getAddress().getHostAddress() + ":"
+                + node.httpAddress().getPort();
     }
 
-    private static void awaitOnEveryNode(String path, Predicate<String> body) {
+    private static void awaitOnEveryNode(String path, Predicate<String> bodyCondition) {
         group.await(
                 path,
                 () -> group.nodes().stream()
                         .allMatch(node -> node.get(path)
-                                .filter(response -> response.isOk() && body.test(response.body()))
+                                .filter(response -> response.isOk() && bodyCondition.test(response.body()))
                                 .isPresent()));
     }
 
     private static Object awaitNotification(String type, String field) {
         group.await(
                 type,
-                () -> NOTIFICATIONS.stream().anyMatch(sent -> sent.getType().equals(type)));
+                () -> NOTIFICATIONS.stream()
+                        .anyMatch(notification -> notification.getType().equals(type)));
         return ((CompositeData) NOTIFICATIONS.stream()
-                        .filter(sent -> sent.getType().equals(type))
+                        .filter(notification -> notification.getType().equals(type))
                         .findFirst()
                         .orElseThrow()
                         .getUserData())
@@ -206,7 +210,7 @@ class DashboardsIT {
         prometheus.awaitData(
                 "count(quorate_cluster_health) == 3 and sum(quorate_cluster_servers{cluster='shop', state='left_behind'}) == 3");
         assertThat(jmx.get("Node", "ClusterCount")).isEqualTo(1);
-        assertThat((CompositeData[]) jmx.get(SHOP, "Servers"))
+        assertThat((CompositeData[]) jmx.get(SHOP_MBEAN, "Servers"))
                 .filteredOn(server -> server.get("leftBehind").equals(true))
                 .extracting(server -> server.get("server"))
                 .containsExactly(servers.primary().key().toString());
@@ -239,7 +243,7 @@ class DashboardsIT {
     @Order(5)
     void jmxShowsOpenTypesAndTransfersLeadership() throws Exception {
         try (JmxClient client = jmx) {
-            for (String type : List.of("Node", "Raft", SHOP)) {
+            for (String type : List.of("Node", "Raft", SHOP_MBEAN)) {
                 for (MBeanAttributeInfo attribute :
                         client.server().getMBeanInfo(JmxClient.name(type)).getAttributes()) {
                     assertThat(attribute.getDescriptor().getFieldValue("openType"))
@@ -252,15 +256,15 @@ class DashboardsIT {
                     .hasSize(1);
 
             NOTIFICATIONS.clear();
-            Object next = client.call("Raft", "transferLeadership", "");
+            Object newLeader = client.call("Raft", "transferLeadership", "");
             group.await(
                     "the leader change",
                     () -> NOTIFICATIONS.stream()
-                            .anyMatch(sent -> sent.getType().equals("quorate.leader.changed")
-                                    && ((CompositeData) sent.getUserData())
+                            .anyMatch(notification -> notification.getType().equals("quorate.leader.changed")
+                                    && ((CompositeData) notification.getUserData())
                                             .get("leader")
-                                            .equals(next)));
-            console.awaitScreen("leader " + next);
+                                            .equals(newLeader)));
+            console.awaitScreen("leader " + newLeader);
         }
     }
 
@@ -272,15 +276,15 @@ class DashboardsIT {
                 .filter(line -> line.startsWith("Quorate"))
                 .findFirst()
                 .orElseThrow();
-        ClusterNode watched = group.nodes().stream()
+        ClusterNode connectedNode = group.nodes().stream()
                 .filter(node -> header.contains(address(node)))
                 .findFirst()
                 .orElseThrow();
-        watched.kill();
+        connectedNode.kill();
         console.press("n");
-        console.awaitScreen("\\AQuorate", "leader +up", "unreachable .*" + address(watched));
+        console.awaitScreen("\\AQuorate", "leader +up", "unreachable .*" + address(connectedNode));
 
-        group.others(watched).forEach(ClusterNode::kill);
+        group.others(connectedNode).forEach(ClusterNode::kill);
         console.awaitScreen("\\ASTALE", "LOG LAG");
         console.press("q");
         console.awaitScreen("exit=0\nrestored");

@@ -19,9 +19,9 @@ class DataCenterIT {
 
     @BeforeAll
     void start() {
-        NamespaceNetwork.unavailable().ifPresent(Assumptions::abort);
+        NamespaceNetwork.whyUnavailable().ifPresent(Assumptions::abort);
         network = NamespaceNetwork.open(5);
-        group = NodeGroup.of(network, NodeOptions.classes()).start();
+        group = NodeGroup.of(network, NodeOptions.fromClasspath()).start();
     }
 
     @AfterEach
@@ -45,9 +45,9 @@ class DataCenterIT {
     void theMajorityElectsALeaderWhenTheLeadersDataCenterIsPartitioned() {
         try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(group, "data-center-cut")) {
             ClusterNode leader = group.leader();
-            ClusterNode neighbour = group.anyFollower();
-            List<ClusterNode> majority = group.others(leader, neighbour);
-            network.split(leader.number(), neighbour.number());
+            ClusterNode sameDataCenterNode = group.anyFollower();
+            List<ClusterNode> majority = group.others(leader, sameDataCenterNode);
+            network.split(leader.number(), sameDataCenterNode.number());
             long term = Long.parseLong(RaftStats.term(group.leaderAmong(majority)));
             checkedWorkload.awaitProgress();
             assertThat(leader.isLeader()).isFalse();
@@ -62,13 +62,13 @@ class DataCenterIT {
     void theMajorityElectsALeaderWhenTheLeadersDataCenterIsLost() {
         try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(group, "data-center-lost")) {
             ClusterNode leader = group.leader();
-            ClusterNode neighbour = group.anyFollower();
+            ClusterNode sameDataCenterNode = group.anyFollower();
             leader.kill();
-            neighbour.kill();
-            group.leaderAmong(group.others(leader, neighbour));
+            sameDataCenterNode.kill();
+            group.leaderAmong(group.others(leader, sameDataCenterNode));
             checkedWorkload.awaitProgress();
             leader.start();
-            neighbour.start();
+            sameDataCenterNode.start();
             group.awaitHealthy();
             checkedWorkload.verify();
         }

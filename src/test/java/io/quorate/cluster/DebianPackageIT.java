@@ -18,15 +18,15 @@ import org.junit.jupiter.api.Test;
 /** Installs the package with dpkg in a {@link PrivateRoot}. No systemd runs there, so the test starts the unit's command. */
 class DebianPackageIT {
 
-    private static final String CONFIGURATION = "/etc/quorate.conf.json";
-    private static final String INSTALL = "dpkg --no-triggers --install /tmp/quorate.deb";
+    private static final String CONFIGURATION_FILE = "/etc/quorate.conf.json";
+    private static final String INSTALL_COMMAND = "dpkg --no-triggers --install /tmp/quorate.deb";
 
     private final String address = "127.0.0.1:" + FreePort.take();
 
     @Test
     void lintianReportsNothing() {
         Distribution.assumeInstalled("lintian");
-        Commands.Outcome lintian = Commands.outcome(List.of(
+        Commands.Outcome lintian = Commands.runUnchecked(List.of(
                 "lintian",
                 "--allow-root",
                 "--no-cfg",
@@ -41,45 +41,47 @@ class DebianPackageIT {
         Distribution.assumeInstalled("dpkg");
         Path deb = Distribution.debianPackage();
         assumeTrue(
-                !Files.exists(Path.of(CONFIGURATION)) && !Files.exists(Path.of("/var/lib/quorate")),
+                !Files.exists(Path.of(CONFIGURATION_FILE)) && !Files.exists(Path.of("/var/lib/quorate")),
                 "Quorate is installed on this machine; the test must not start a copy of that node");
         try (PrivateRoot root = new PrivateRoot();
                 SandboxTopology servers = TestServers.topology(ServerDistribution.MYSQL_8_0)
                         .replicas(2)
                         .start()) {
             Files.copy(deb, root.file("/tmp/quorate.deb"));
-            root.run("root", INSTALL);
+            root.run("root", INSTALL_COMMAND);
             checkInstallation(root);
-            String configuration = Files.readString(root.file(CONFIGURATION))
+            String configuration = Files.readString(root.file(CONFIGURATION_FILE))
                     .replace("127.0.0.1:3000", address)
                     .replace("Password\": \"\"", "Password\": \"quorate\", \"MySQLHostnameResolveMethod\": \"none\"");
-            Files.writeString(root.file(CONFIGURATION), configuration);
+            Files.writeString(root.file(CONFIGURATION_FILE), configuration);
 
             String server = servers.replicas().get(0).key().toString();
             withService(root, () -> {
-                servers.servers().forEach(each -> client(root, "discover " + each.key()));
-                client(root, "tag -i " + server + " --tag kept=yes");
+                servers.servers().forEach(each -> runClient(root, "discover " + each.key()));
+                runClient(root, "tag -i " + server + " --tag kept=yes");
                 awaitSuccess(root, "quorate-client -U http://" + address + " readiness " + server);
-                PackagedFailover.killPrimary(servers, () -> log(root));
+                PackagedFailover.killPrimaryAndAwaitFailover(servers, () -> log(root));
             });
 
-            root.run("root", INSTALL);
+            root.run("root", INSTALL_COMMAND);
             root.run("root", "dpkg --no-triggers --remove quorate; test ! -e /usr/share/quorate");
-            root.run("root", INSTALL);
-            assertThat(root.file(CONFIGURATION)).hasContent(configuration);
+            root.run("root", INSTALL_COMMAND);
+            assertThat(root.file(CONFIGURATION_FILE)).hasContent(configuration);
             withService(
-                    root, () -> assertThat(client(root, "tags -i " + server)).contains("kept=yes"));
+                    root, () -> assertThat(runClient(root, "tags -i " + server)).contains("kept=yes"));
 
-            String checksums = "find /var/lib/quorate -type f -exec sha256sum {} +";
-            String data = root.run("quorate", checksums);
+            String checksumCommand = "find /var/lib/quorate -type f -exec sha256sum {} +";
+            String checksumsBefore = root.run("quorate", checksumCommand);
             root.run("root", "dpkg --no-triggers --purge quorate");
-            assertThat(root.file(CONFIGURATION)).doesNotExist();
-            assertThat(root.run("quorate", checksums)).isNotEmpty().isEqualTo(data);
+            assertThat(root.file(CONFIGURATION_FILE)).doesNotExist();
+            assertThat(root.run("quorate", checksumCommand)).isNotEmpty().isEqualTo(checksumsBefore);
         }
     }
 
     private static void checkInstallation(PrivateRoot root) {
-        assertThat(root.run("root", "stat -c '%U:%G %a' " + CONFIGURATION + " /etc/default/quorate /var/lib/quorate")
+        assertThat(root.run(
+                                "root",
+                                "stat -c '%U:%G %a' " + CONFIGURATION_FILE + " /etc/default/quorate /var/lib/quorate")
                         .lines())
                 .containsExactly("root:quorate 640", "root:quorate 640", "quorate:quorate 750");
         assertThat(root.run("nobody", "quorate --version")).contains(Distribution.VERSION);
@@ -120,14 +122,14 @@ class DebianPackageIT {
         }
     }
 
-    private String client(PrivateRoot root, String arguments) {
+    private String runClient(PrivateRoot root, String arguments) {
         return root.run("nobody", "quorate-client -U http://" + address + " " + arguments);
     }
 
     private static void awaitSuccess(PrivateRoot root, String script) {
         PackagedFailover.await(
                 () -> script + "\n" + log(root),
-                () -> Commands.outcome(root.command("nobody", "sh", "-c", script))
+                () -> Commands.runUnchecked(root.command("nobody", "sh", "-c", script))
                                 .status()
                         == 0);
     }

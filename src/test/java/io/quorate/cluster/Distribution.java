@@ -19,15 +19,15 @@ final class Distribution {
     private Distribution() {}
 
     static Path tarball() {
-        return built("quorate-" + VERSION + ".tar.gz");
+        return requireBuilt("quorate-" + VERSION + ".tar.gz");
     }
 
     static Path debianPackage() {
-        return built("quorate_" + VERSION.replace("-SNAPSHOT", "~snapshot") + "_all.deb");
+        return requireBuilt("quorate_" + VERSION.replace("-SNAPSHOT", "~snapshot") + "_all.deb");
     }
 
     static Path clientRepository() {
-        return built("client-repository");
+        return requireBuilt("client-repository");
     }
 
     /** The coordinates of a plugin that Quorate's own build has downloaded. */
@@ -40,7 +40,7 @@ final class Distribution {
         assumeTrue(Commands.succeeds("sh", "-c", "command -v " + program), program + " is not installed");
     }
 
-    private static Path built(String name) {
+    private static Path requireBuilt(String name) {
         Path file = Path.of("target", name).toAbsolutePath();
         assumeTrue(Files.exists(file), file + " is not built; add -Pdist");
         return file;

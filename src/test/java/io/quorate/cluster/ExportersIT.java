@@ -85,7 +85,7 @@ class ExportersIT {
                 folder.resolve("logger"),
                 "#!/bin/sh\nPATH=${PATH#*:}\nexec logger -d -n 127.0.0.1 -P " + syslogPort + " \"$@\"\n");
         assertThat(logger.toFile().setExecutable(true)).isTrue();
-        List<String> command = new ArrayList<>(NodeOptions.classes().program());
+        List<String> command = new ArrayList<>(NodeOptions.fromClasspath().program());
         command.addAll(List.of("server", "--config", file.toString()));
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
@@ -99,10 +99,10 @@ class ExportersIT {
         while (true) {
             DatagramPacket packet = new DatagramPacket(new byte[4096], 4096);
             syslog.receive(packet);
-            Matcher found =
+            Matcher matcher =
                     Pattern.compile(pattern).matcher(new String(packet.getData(), 0, packet.getLength(), UTF_8));
-            if (found.find()) {
-                return found.group(1);
+            if (matcher.find()) {
+                return matcher.group(1);
             }
         }
     }

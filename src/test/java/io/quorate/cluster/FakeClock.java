@@ -30,12 +30,12 @@ final class FakeClock implements AutoCloseable {
         set(Duration.ZERO);
     }
 
-    static Optional<String> unavailable() {
+    static Optional<String> whyUnavailable() {
         return LIBRARY.isPresent() ? Optional.empty() : Optional.of("libfaketime is not installed");
     }
 
     /** A command prefix that keeps the process ID. */
-    List<String> prefix() {
+    List<String> commandPrefix() {
         return List.of(
                 "sh",
                 "-c",
@@ -58,10 +58,10 @@ final class FakeClock implements AutoCloseable {
     void set(Duration newOffset) {
         offset = newOffset;
         try {
-            Path next = Files.writeString(
+            Path temporaryFile = Files.writeString(
                     file.resolveSibling(file.getFileName() + ".new"),
                     String.format(Locale.ROOT, "%+d%n", newOffset.toSeconds()));
-            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(temporaryFile, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             throw new UncheckedIOException(file + " cannot be written: " + e.getMessage(), e);
         }

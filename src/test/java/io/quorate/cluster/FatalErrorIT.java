@@ -38,7 +38,7 @@ class FatalErrorIT {
                 .collect(Collectors.joining(":"));
         NodeOptions options = new NodeOptions(
                 List.of(
-                        NodeOptions.java().get(0),
+                        NodeOptions.javaCommand().get(0),
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
                         "-cp",

@@ -17,16 +17,16 @@ import org.junit.jupiter.api.Test;
  */
 class FullDiskIT {
 
-    private static final int SIZE = 3;
-    private static final int MEGABYTES = 24;
+    private static final int NODE_COUNT = 3;
+    private static final int DISK_MEGABYTES = 24;
 
     private final List<SmallDisk> disks = new ArrayList<>();
 
     @BeforeEach
     void mount() {
-        SmallDisk.unavailable().ifPresent(Assumptions::abort);
-        for (int i = 0; i < SIZE; i++) {
-            disks.add(SmallDisk.mount(MEGABYTES));
+        SmallDisk.whyUnavailable().ifPresent(Assumptions::abort);
+        for (int i = 0; i < NODE_COUNT; i++) {
+            disks.add(SmallDisk.mount(DISK_MEGABYTES));
         }
     }
 
@@ -37,18 +37,18 @@ class FullDiskIT {
 
     @Test
     void aNodeWithAFullDiskExitsWithTheReasonAndTheOthersKeepServing() {
-        Map<Integer, Path> data = new HashMap<>();
-        for (int i = 0; i < SIZE; i++) {
-            data.put(i, disks.get(i).folder().resolve("data"));
+        Map<Integer, Path> dataFolders = new HashMap<>();
+        for (int i = 0; i < NODE_COUNT; i++) {
+            dataFolders.put(i, disks.get(i).folder().resolve("data"));
         }
-        try (Network network = new LoopbackNetwork(SIZE);
+        try (Network network = new LoopbackNetwork(NODE_COUNT);
                 NodeGroup group = NodeGroup.of(
                                 network,
-                                NodeOptions.classes(),
+                                NodeOptions.fromClasspath(),
                                 network.nodeHosts().stream()
                                         .map(NodeHost::peerAddress)
                                         .toList(),
-                                data)
+                                dataFolders)
                         .start();
                 CheckedWorkload checkedWorkload = CheckedWorkload.begin(group, "full-disk")) {
             ClusterNode follower = group.anyFollower();

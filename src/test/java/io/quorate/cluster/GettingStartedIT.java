@@ -82,7 +82,7 @@ class GettingStartedIT {
                 .anyMatch(command -> SERVICE_COMMAND.matcher(command).matches());
 
         for (String command : commands) {
-            follow(command);
+            runDocumentedCommand(command);
         }
 
         SandboxServer primary = awaitPrimaryOtherThan(server("db2"));
@@ -109,7 +109,7 @@ class GettingStartedIT {
     }
 
     /** Runs one command, and waits for its effect as a reader would. Only commands that change nothing are repeated. */
-    private void follow(String command) throws IOException, InterruptedException {
+    private void runDocumentedCommand(String command) throws IOException, InterruptedException {
         Matcher service = SERVICE_COMMAND.matcher(command);
         if (service.matches()) {
             controlService(server(service.group(1)), service.group(2));
@@ -140,8 +140,8 @@ class GettingStartedIT {
         }
     }
 
-    private SandboxServer awaitPrimaryOtherThan(SandboxServer former) {
-        eventually(() -> assertThat(writableServers()).hasSize(1).doesNotContain(former));
+    private SandboxServer awaitPrimaryOtherThan(SandboxServer formerPrimary) {
+        eventually(() -> assertThat(writableServers()).hasSize(1).doesNotContain(formerPrimary));
         return writableServers().get(0);
     }
 
@@ -185,7 +185,8 @@ class GettingStartedIT {
     }
 
     private static String launcher(String name, Class<?> mainClass) {
-        String java = NodeOptions.java().stream().map(word -> "'" + word + "'").collect(Collectors.joining(" "));
+        String java =
+                NodeOptions.javaCommand().stream().map(word -> "'" + word + "'").collect(Collectors.joining(" "));
         return name + "() { exec " + java + " " + mainClass.getName() + " \"$@\"; }\n";
     }
 

@@ -20,7 +20,7 @@ class GitCloneIT {
         Commands.run("git", "clone", "--quiet", "--depth=1", Path.of("").toUri().toString(), clone.toString());
 
         // The demo fails unless exactly one server is writable and the replicas receive its writes.
-        Commands.Outcome demo = Commands.outcome(
+        Commands.Outcome demo = Commands.runUnchecked(
                 List.of("env", "--chdir=" + clone, "timeout", "20m", "bin/quorate", "demo", "--failover"));
 
         assertThat(demo.status()).as(demo.output()).isZero();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the real HAProxy with the configuration from {@code docs/deployment.md}, changing only the addresses. */
 class HaProxyIT {
 
-    private static final Path PROGRAM = Path.of("/usr/sbin/haproxy");
+    private static final Path HAPROXY = Path.of("/usr/sbin/haproxy");
     private static final Path DEPLOYMENT_PAGE = Path.of("docs/deployment.md");
 
     @TempDir
@@ -23,61 +23,67 @@ class HaProxyIT {
 
     @Test
     void routesToTheLeaderAcrossALeaderChange() throws IOException {
-        Assumptions.assumeTrue(Files.isExecutable(PROGRAM), "HAProxy is not installed (" + PROGRAM + ")");
+        Assumptions.assumeTrue(Files.isExecutable(HAPROXY), "HAProxy is not installed (" + HAPROXY + ")");
         try (LoopbackNetwork network = new LoopbackNetwork(3);
-                NodeGroup group = NodeGroup.of(network, NodeOptions.classes()).start()) {
-            InetSocketAddress front = new InetSocketAddress(network.secondAddress(0), FreePort.take());
+                NodeGroup group =
+                        NodeGroup.of(network, NodeOptions.fromClasspath()).start()) {
+            InetSocketAddress proxyAddress = new InetSocketAddress(network.secondAddress(0), FreePort.take());
             Process haproxy = new ProcessBuilder(
-                            PROGRAM.toString(),
+                            HAPROXY.toString(),
                             "-db",
                             "-f",
-                            configuration(network, front).toString())
+                            configuration(network, proxyAddress).toString())
                     .redirectErrorStream(true)
                     .redirectOutput(folder.resolve("log").toFile())
                     .start();
             try {
-                awaitRoutingToLeader(group, front);
-                ClusterNode old = group.leader();
-                old.kill();
-                group.leaderAmong(group.others(old));
-                awaitRoutingToLeader(group, front);
-                old.start();
+                awaitRoutingToLeader(group, proxyAddress);
+                ClusterNode oldLeader = group.leader();
+                oldLeader.kill();
+                group.leaderAmong(group.others(oldLeader));
+                awaitRoutingToLeader(group, proxyAddress);
+                oldLeader.start();
                 group.awaitHealthy();
-                awaitRoutingToLeader(group, front);
+                awaitRoutingToLeader(group, proxyAddress);
             } finally {
                 haproxy.destroyForcibly();
             }
         }
     }
 
-    private Path configuration(LoopbackNetwork network, InetSocketAddress front) throws IOException {
+    private Path configuration(LoopbackNetwork network, InetSocketAddress proxyAddress) throws IOException {
         String page = Files.readString(DEPLOYMENT_PAGE);
         int start = page.indexOf("listen quorate\n");
-        assertThat(start).as("position of the HAProxy configuration in docs/deployment.md").isPositive();
+        assertThat(start)
+                .as("position of the HAProxy configuration in docs/deployment.md")
+                .isPositive();
         String text = page.substring(start, page.indexOf("```", start));
         for (int i = 0; i < 3; i++) {
-            text = replaced(
+            text = replaceRequired(
                     text,
                     "node" + (i + 1) + ".example.com:3000",
                     network.nodeHosts().get(i).clientAddress() + ":" + network.httpPort());
         }
-        text = replaced(text, "port 3000", "port " + network.httpPort());
-        text = replaced(text, "bind 0.0.0.0:80\n", "bind " + front.getHostString() + ":" + front.getPort() + "\n");
+        text = replaceRequired(text, "port 3000", "port " + network.httpPort());
+        text = replaceRequired(
+                text,
+                "bind 0.0.0.0:80\n",
+                "bind " + proxyAddress.getHostString() + ":" + proxyAddress.getPort() + "\n");
         return Files.writeString(folder.resolve("haproxy.cfg"), text);
     }
 
-    private static String replaced(String text, String documented, String replacement) {
+    private static String replaceRequired(String text, String documented, String replacement) {
         assertThat(text).contains(documented);
         return text.replace(documented, replacement);
     }
 
     /** Waits until the proxy routes to the leader. Each attempt uses a new connection. */
-    private static void awaitRoutingToLeader(NodeGroup group, InetSocketAddress front) {
+    private static void awaitRoutingToLeader(NodeGroup group, InetSocketAddress proxyAddress) {
         group.await("HAProxy routes to the leader", () -> {
-            try (PlainHttp http = new PlainHttp(front, Duration.ofSeconds(2))) {
+            try (PlainHttp http = new PlainHttp(proxyAddress, Duration.ofSeconds(2))) {
                 return http.get("/api/leader-check").isOk()
                         && http.get("/api/raft-state").body().equals("\"Leader\"");
-            } catch (IOException notYet) {
+            } catch (IOException notReadyYet) {
                 return false;
             }
         });

@@ -35,13 +35,13 @@ final class HealthApi {
     }
 
     /** The part of the readiness that describes the nodes. */
-    static JsonNode nodes(ClusterNode node) {
+    static JsonNode nodeReadiness(ClusterNode node) {
         return json(node, "/api/v2/readiness").path("nodes");
     }
 
     /** Polls slowly, because health changes once a second at most. */
-    static void await(NodeGroup group, String what, BooleanSupplier condition) {
-        group.await(what, () -> {
+    static void await(NodeGroup group, String description, BooleanSupplier condition) {
+        group.await(description, () -> {
             LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
             return condition.getAsBoolean();
         });

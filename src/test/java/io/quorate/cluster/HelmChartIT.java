@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 class HelmChartIT {
 
     private static final String CHART = "packaging/helm/quorate";
-    private static final String REQUIRED = "--set=image.repository=quorate,credentialsSecret=credentials";
+    private static final String REQUIRED_VALUES = "--set=image.repository=quorate,credentialsSecret=credentials";
     private static final String DOMAIN = ".quorate-peers.databases.svc.cluster.local";
     private static final String USER = "10001:10001";
 
@@ -36,8 +36,8 @@ class HelmChartIT {
     static void install() throws IOException, InterruptedException {
         api = new KubernetesApi(folder);
         api.start();
-        api.run("helm", "install", "quorate", CHART, REQUIRED);
-        api.run("helm", "upgrade", "quorate", CHART, REQUIRED, "--set=tlsSecret=tls", "--no-hooks");
+        api.run("helm", "install", "quorate", CHART, REQUIRED_VALUES);
+        api.run("helm", "upgrade", "quorate", CHART, REQUIRED_VALUES, "--set=tlsSecret=tls", "--no-hooks");
     }
 
     @AfterAll
@@ -47,7 +47,7 @@ class HelmChartIT {
 
     @Test
     void passesStrictValidationAndTheRestrictedPodSecurityStandard() throws IOException {
-        api.run("helm", "lint", "--strict", CHART, REQUIRED);
+        api.run("helm", "lint", "--strict", CHART, REQUIRED_VALUES);
         String manifests = render("replicas=3");
         validate(manifests);
         validate(render("replicas=5,tlsSecret=tls,storage.className=fast,onePodPerHost=false,networkPolicy=false,"
@@ -71,33 +71,34 @@ class HelmChartIT {
 
     @Test
     void theDisruptionBudgetSpreadConstraintAndServicesSelectThePods() throws IOException {
-        JsonNode set = api.get("statefulset/quorate").path("spec");
+        JsonNode statefulSet = api.get("statefulset/quorate").path("spec");
         JsonNode budget = api.get("poddisruptionbudget/quorate").path("spec");
-        JsonNode peers = api.get("service/" + set.path("serviceName").asText()).path("spec");
+        JsonNode peerService =
+                api.get("service/" + statefulSet.path("serviceName").asText()).path("spec");
         assertThat(List.of(
                         budget.at("/selector/matchLabels"),
-                        peers.path("selector"),
+                        peerService.path("selector"),
                         api.get("service/quorate").at("/spec/selector"),
-                        set.at("/template/spec/topologySpreadConstraints/0/labelSelector/matchLabels")))
-                .containsOnly(set.at("/selector/matchLabels"));
+                        statefulSet.at("/template/spec/topologySpreadConstraints/0/labelSelector/matchLabels")))
+                .containsOnly(statefulSet.at("/selector/matchLabels"));
         assertThat(budget.path("maxUnavailable").asInt()).isOne();
-        assertThat(peers.path("publishNotReadyAddresses").asBoolean()).isTrue();
-        assertThat(set.path("podManagementPolicy").asText()).isEqualTo("Parallel");
+        assertThat(peerService.path("publishNotReadyAddresses").asBoolean()).isTrue();
+        assertThat(statefulSet.path("podManagementPolicy").asText()).isEqualTo("Parallel");
     }
 
     @Test
     void podsAreReadyOnlyWithAQuorum() throws IOException, InterruptedException {
-        NamespaceNetwork.unavailable().ifPresent(Assumptions::abort);
+        NamespaceNetwork.whyUnavailable().ifPresent(Assumptions::abort);
         JsonNode container = api.get("statefulset/quorate").at("/spec/template/spec/containers/0");
-        Certificates.Issued tls = new Certificates(folder).certificate("kubernetes", "pods", "DNS:*" + DOMAIN);
+        Certificates.IssuedCertificate tls = new Certificates(folder).issue("kubernetes", "pods", "DNS:*" + DOMAIN);
         List<Process> pods = new ArrayList<>();
         List<List<String>> probes = new ArrayList<>();
         Supplier<String> log = () -> Commands.run("tail", "-n", "40", folder + "/pods.log");
         try (Network network = NamespaceNetwork.open(3);
-                PrivateRoot first = new PrivateRoot();
-                PrivateRoot second = new PrivateRoot();
-                PrivateRoot third = new PrivateRoot()) {
-            for (PrivateRoot root : List.of(first, second, third)) {
+                PrivateRoot firstRoot = new PrivateRoot();
+                PrivateRoot secondRoot = new PrivateRoot();
+                PrivateRoot thirdRoot = new PrivateRoot()) {
+            for (PrivateRoot root : List.of(firstRoot, secondRoot, thirdRoot)) {
                 provision(root, network, tls);
                 List<String> prefix =
                         new ArrayList<>(network.nodeHosts().get(pods.size()).commandPrefix());
@@ -111,11 +112,12 @@ class HelmChartIT {
                         .start());
             }
             for (List<String> probe : probes) {
-                PackagedFailover.await(log, () -> Commands.outcome(probe).status() == 0);
+                PackagedFailover.await(log, () -> Commands.runUnchecked(probe).status() == 0);
             }
             pods.get(1).destroyForcibly();
             pods.get(2).destroyForcibly();
-            PackagedFailover.await(log, () -> Commands.outcome(probes.get(0)).status() == 1);
+            PackagedFailover.await(
+                    log, () -> Commands.runUnchecked(probes.get(0)).status() == 1);
             assertThat(pods.get(0).isAlive()).isTrue();
         } finally {
             pods.forEach(Process::destroyForcibly);
@@ -123,7 +125,8 @@ class HelmChartIT {
     }
 
     /** Provides what the image, the volumes and the cluster's DNS would. */
-    private static void provision(PrivateRoot root, Network network, Certificates.Issued tls) throws IOException {
+    private static void provision(PrivateRoot root, Network network, Certificates.IssuedCertificate tls)
+            throws IOException {
         root.unpack("/opt/quorate");
         root.run(
                 "root",
@@ -160,7 +163,7 @@ class HelmChartIT {
 
     /** Uses the longest release name that Helm accepts. */
     private static String render(String values) {
-        return api.run("helm", "template", "x".repeat(53), CHART, REQUIRED, "--set=" + values);
+        return api.run("helm", "template", "x".repeat(53), CHART, REQUIRED_VALUES, "--set=" + values);
     }
 
     private static void validate(String manifests) throws IOException {

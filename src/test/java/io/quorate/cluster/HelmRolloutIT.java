@@ -22,9 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 class HelmRolloutIT {
 
     private static final String CHART = "packaging/helm/quorate";
-    private static final String REQUIRED = "--set=image.repository=quorate,credentialsSecret=credentials";
-    private static final String CHANGE = "--set=config.Debug=true";
-    private static final String ON_DELETE =
+    private static final String REQUIRED_VALUES = "--set=image.repository=quorate,credentialsSecret=credentials";
+    private static final String CHANGED_VALUE = "--set=config.Debug=true";
+    private static final String ON_DELETE_PATCH =
             "{\"spec\":{\"updateStrategy\":{\"type\":\"OnDelete\",\"rollingUpdate\":null}}}";
     private static final List<String> PODS = List.of("quorate-0", "quorate-1", "quorate-2");
 
@@ -42,37 +42,37 @@ class HelmRolloutIT {
             api.start();
             api.startControllers();
             // The first install is of a chart that leaves updates to the StatefulSet.
-            String earlier = folder + "/earlier";
-            Commands.run("cp", "-r", CHART, earlier);
-            Commands.run("sed", "-i", "/updateStrategy:/d", earlier + "/templates/statefulset.yaml");
-            api.run("helm", "install", "quorate", earlier, REQUIRED);
-            await(() -> uids().size() == PODS.size());
-            report("quorate-0", "False");
-            report("quorate-1", "True");
-            report("quorate-2", "True");
-            Map<String, String> before = uids();
+            String previousChart = folder + "/earlier";
+            Commands.run("cp", "-r", CHART, previousChart);
+            Commands.run("sed", "-i", "/updateStrategy:/d", previousChart + "/templates/statefulset.yaml");
+            api.run("helm", "install", "quorate", previousChart, REQUIRED_VALUES);
+            await(() -> podUids().size() == PODS.size());
+            setPodReady("quorate-0", "False");
+            setPodReady("quorate-1", "True");
+            setPodReady("quorate-2", "True");
+            Map<String, String> oldPodUids = podUids();
 
-            String[] upgrade = {"helm", "upgrade", "quorate", CHART, REQUIRED, CHANGE, "--no-hooks"};
-            assertThatThrownBy(() -> api.run(upgrade)).hasMessageContaining(ON_DELETE);
-            api.run("kubectl", "patch", "statefulset", "quorate", "--patch", ON_DELETE);
+            String[] upgrade = {"helm", "upgrade", "quorate", CHART, REQUIRED_VALUES, CHANGED_VALUE, "--no-hooks"};
+            assertThatThrownBy(() -> api.run(upgrade)).hasMessageContaining(ON_DELETE_PATCH);
+            api.run("kubectl", "patch", "statefulset", "quorate", "--patch", ON_DELETE_PATCH);
             api.run(upgrade);
             JsonNode generation = get("statefulset/quorate").at("/metadata/generation");
             await(() ->
                     get("statefulset/quorate").at("/status/observedGeneration").equals(generation));
-            assertThat(uids()).isEqualTo(before);
+            assertThat(podUids()).isEqualTo(oldPodUids);
 
             Process job = startJob();
             try {
                 for (String pod : List.of("quorate-0", "quorate-2", "quorate-1")) {
-                    String old = before.remove(pod);
-                    await(() -> uids().entrySet().stream()
-                            .anyMatch(now ->
-                                    now.getKey().equals(pod) && !now.getValue().equals(old)));
-                    long refusals = refusals();
-                    await(() -> before.isEmpty() || refusals() > refusals + 1);
-                    assertThat(uids()).containsAllEntriesOf(before);
+                    String oldUid = oldPodUids.remove(pod);
+                    await(() -> podUids().entrySet().stream()
+                            .anyMatch(entry -> entry.getKey().equals(pod)
+                                    && !entry.getValue().equals(oldUid)));
+                    long refusals = countRefusedEvictions();
+                    await(() -> oldPodUids.isEmpty() || countRefusedEvictions() > refusals + 1);
+                    assertThat(podUids()).containsAllEntriesOf(oldPodUids);
                     assertThat(job.isAlive()).isTrue();
-                    report(pod, "True");
+                    setPodReady(pod, "True");
                 }
                 await(() -> !job.isAlive());
                 assertThat(job.exitValue()).isZero();
@@ -97,7 +97,7 @@ class HelmRolloutIT {
                                 "token",
                                 pod.path("serviceAccountName").asText())
                         .strip());
-        Files.copy(Path.of(cluster("certificate-authority")), account.resolve("ca.crt"));
+        Files.copy(Path.of(kubeconfigClusterField("certificate-authority")), account.resolve("ca.crt"));
         JsonNode container = pod.at("/containers/0");
         ProcessBuilder job = new ProcessBuilder(
                 "sh", "-c", container.at("/command/4").asText().replace("$$", "$"));
@@ -107,33 +107,33 @@ class HelmRolloutIT {
                 .path("env")
                 .forEach(variable -> environment.put(
                         variable.path("name").asText(), variable.path("value").asText()));
-        environment.put("API", cluster("server"));
+        environment.put("API", kubeconfigClusterField("server"));
         environment.put("ACCOUNT", account.toString());
         return job.redirectErrorStream(true)
                 .redirectOutput(folder.resolve("job.log").toFile())
                 .start();
     }
 
-    private String cluster(String field) {
+    private String kubeconfigClusterField(String field) {
         return api.run("kubectl", "config", "view", "--output=jsonpath={.clusters[0].cluster." + field + "}")
                 .strip();
     }
 
-    private long refusals() {
+    private long countRefusedEvictions() {
         return Commands.run("cat", folder + "/job.log")
                 .lines()
                 .filter(line -> line.startsWith("curl") && line.contains("429"))
                 .count();
     }
 
-    private void report(String pod, String isReady) {
+    private void setPodReady(String pod, String isReady) {
         api.run("kubectl", "patch", "pod/" + pod, "--subresource=status", """
                 --patch={"status": {"phase": "Running", "conditions": [
                   {"type": "Ready", "status": "%s", "lastTransitionTime": "2020-01-01T00:00:00Z"}]}}
                 """.formatted(isReady));
     }
 
-    private Map<String, String> uids() {
+    private Map<String, String> podUids() {
         Map<String, String> uids = new TreeMap<>();
         get("pods")
                 .path("items")

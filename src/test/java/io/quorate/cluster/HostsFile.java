@@ -27,12 +27,12 @@ final class HostsFile {
     void set(String name, String address) {
         addresses.put(name, address);
         try {
-            Path next = Files.write(
+            Path temporaryFile = Files.write(
                     path.resolveSibling("hosts.new"),
                     addresses.entrySet().stream()
                             .map(entry -> entry.getValue() + " " + entry.getKey())
                             .toList());
-            Files.move(next, path, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(temporaryFile, path, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             throw new UncheckedIOException(path + " cannot be written: " + e.getMessage(), e);
         }

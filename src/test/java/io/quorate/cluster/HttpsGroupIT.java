@@ -3,7 +3,7 @@ package io.quorate.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.ClientTls;
-import io.quorate.cluster.Certificates.Issued;
+import io.quorate.cluster.Certificates.IssuedCertificate;
 import io.quorate.cluster.Commands.Outcome;
 import io.quorate.cluster.PlainHttp.Response;
 import java.io.IOException;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Nodes that serve HTTPS with certificates from a CA that the JDK does not trust. */
 class HttpsGroupIT {
 
-    private static final NodeOptions OPTIONS = NodeOptions.classes().with("UseSSL", "true");
+    private static final NodeOptions OPTIONS = NodeOptions.fromClasspath().with("UseSSL", "true");
     private static final Network NETWORK = new LoopbackNetwork(4);
     private static final NodeGroup GROUP = NodeGroup.of(NETWORK, OPTIONS);
 
@@ -33,16 +33,24 @@ class HttpsGroupIT {
         certificates.createAuthority("ours");
         SSLContext tls = ClientTls.trusting(folder.resolve("ours.crt"), "");
         for (ClusterNode node : GROUP.nodes()) {
-            Issued issued = certificates.certificate("ours", "node" + node.number(), "IP:" + host(node));
+            IssuedCertificate issuedCertificate =
+                    certificates.issue("ours", "node" + node.number(), "IP:" + host(node));
             node.file()
-                    .set("HTTPAdvertise", NodeFile.text("https://" + hostAndPort(node)))
-                    .set("SSLCertFile", NodeFile.text(issued.chain().toString()))
-                    .set("SSLPrivateKeyFile", NodeFile.text(issued.key().toString()))
-                    .set("SSLCAFile", NodeFile.text(issued.authority().toString()));
+                    .set("HTTPAdvertise", NodeConfigFile.jsonString("https://" + hostAndPort(node)))
+                    .set(
+                            "SSLCertFile",
+                            NodeConfigFile.jsonString(issuedCertificate.chain().toString()))
+                    .set(
+                            "SSLPrivateKeyFile",
+                            NodeConfigFile.jsonString(issuedCertificate.key().toString()))
+                    .set(
+                            "SSLCAFile",
+                            NodeConfigFile.jsonString(
+                                    issuedCertificate.authority().toString()));
             node.useTls(tls);
         }
-        String nodes =
-                NodeFile.list(members().stream().map(ClusterNode::raftAddress).toList());
+        String nodes = NodeConfigFile.jsonArray(
+                members().stream().map(ClusterNode::raftAddress).toList());
         members().forEach(node -> node.file().set("RaftNodes", nodes));
         GROUP.start(members());
     }
@@ -58,11 +66,11 @@ class HttpsGroupIT {
     }
 
     private static String host(ClusterNode node) {
-        return node.http().getHostString();
+        return node.httpAddress().getHostString();
     }
 
     private static String hostAndPort(ClusterNode node) {
-        return host(node) + ":" + node.http().getPort();
+        return host(node) + ":" + node.httpAddress().getPort();
     }
 
     @Test
@@ -85,39 +93,42 @@ class HttpsGroupIT {
     @Test
     void aPlainHttpRequestIsRefused() {
         ClusterNode node = GROUP.node(0);
-        try (PlainHttp plain = new PlainHttp(node.http(), Duration.ofSeconds(5))) {
+        try (PlainHttp plain = new PlainHttp(node.httpAddress(), Duration.ofSeconds(5))) {
             assertThat(plain.get("/api/leader-check").status()).isGreaterThanOrEqualTo(400);
         } catch (IOException disconnected) {
-            assertThat(disconnected).isNotInstanceOf(PlainHttp.NotSent.class);
+            assertThat(disconnected).isNotInstanceOf(PlainHttp.NotSentException.class);
         }
     }
 
     /** {@code RaftJoin} names the member without a scheme, as legacy configuration files do. */
     @Test
     void aNodeJoinsOverHttpsAndRaftStatusListsIt() {
-        ClusterNode newcomer = GROUP.node(3);
-        newcomer.file().set("RaftNodes", "[]").set("RaftJoin", NodeFile.list(List.of(hostAndPort(GROUP.node(0)))));
-        newcomer.start();
+        ClusterNode joiningNode = GROUP.node(3);
+        joiningNode
+                .file()
+                .set("RaftNodes", "[]")
+                .set("RaftJoin", NodeConfigFile.jsonArray(List.of(hostAndPort(GROUP.node(0)))));
+        joiningNode.start();
         GROUP.await("the joining node is a voter", () -> RaftStats.voters(GROUP.leaderAmong(members())) == 4);
 
-        Outcome status = raft(
+        Outcome status = runRaftCommand(
                 "status",
                 "--url",
-                "https://" + hostAndPort(newcomer),
+                "https://" + hostAndPort(joiningNode),
                 "--ca",
                 folder.resolve("ours.crt").toString());
         assertThat(status.status()).as(status.output()).isZero();
-        assertThat(status.output()).contains(newcomer.raftAddress());
+        assertThat(status.output()).contains(joiningNode.raftAddress());
 
-        Outcome distrusted = raft("status", "--url", "https://" + hostAndPort(newcomer));
-        assertThat(distrusted.status()).isNotZero();
-        assertThat(distrusted.output()).contains("certification path").contains("--ca");
+        Outcome withoutCa = runRaftCommand("status", "--url", "https://" + hostAndPort(joiningNode));
+        assertThat(withoutCa.status()).isNotZero();
+        assertThat(withoutCa.output()).contains("certification path").contains("--ca");
     }
 
-    private static Outcome raft(String... words) {
+    private static Outcome runRaftCommand(String... words) {
         List<String> command = new ArrayList<>(OPTIONS.program());
         command.add("raft");
         command.addAll(List.of(words));
-        return Commands.outcome(command);
+        return Commands.runUnchecked(command);
     }
 }

@@ -38,8 +38,8 @@ class IsolatedDataCenterIT {
     @TempDir
     private Path folder;
 
-    private final int writes = FreePort.take();
-    private final int reads = FreePort.take();
+    private final int writePort = FreePort.take();
+    private final int readPort = FreePort.take();
 
     @BeforeEach
     void requireNamespaces() {
@@ -50,7 +50,7 @@ class IsolatedDataCenterIT {
     void writesStopBeforeThePromotionAndHaProxyFollows() throws Exception {
         Assumptions.assumeTrue(Files.isExecutable(HAPROXY), "HAProxy is not installed");
         try (Sandbox sandbox = Sandbox.open(message -> {});
-                DataCenters centers = new DataCenters(NodeOptions.java())) {
+                DataCenters centers = new DataCenters(NodeOptions.javaCommand())) {
             // Without the stall wait, only the policy's own wait keeps the two sides apart.
             centers.start(
                     sandbox,
@@ -59,8 +59,12 @@ class IsolatedDataCenterIT {
                     Map.of("PrimaryStallSeconds", 0, "InstancePollSeconds", 1));
             Process proxy = startProxy(centers);
             try {
-                waiting().untilAsserted(() -> assertThat(centersBehind(writes)).containsOnly(0));
-                waiting().untilAsserted(() -> assertThat(centersBehind(reads)).containsOnly(1, 2));
+                waiting()
+                        .untilAsserted(
+                                () -> assertThat(centersReachedVia(writePort)).containsOnly(0));
+                waiting()
+                        .untilAsserted(
+                                () -> assertThat(centersReachedVia(readPort)).containsOnly(1, 2));
                 waiting()
                         .untilAsserted(() -> assertThat(warnings(centers, 1))
                                 .as(
@@ -69,19 +73,23 @@ class IsolatedDataCenterIT {
                                 .contains("other_data_center")
                                 .doesNotContain("no_isolation_fence"));
 
-                DataCenters.Isolation seen = centers.isolate(0);
+                DataCenters.Isolation isolation = centers.isolate(0);
 
-                assertThat(seen.gap()).as(centers::logs).isPositive();
+                assertThat(isolation.gap()).as(centers::logs).isPositive();
                 assertThat(centers.servers().get(0).queryOne("SELECT @@super_read_only"))
                         .contains("1");
                 centers.healAfterFailover(0);
-                waiting().untilAsserted(() -> assertThat(centersBehind(writes)).containsOnly(seen.successor()));
-                waiting().untilAsserted(() -> assertThat(centersBehind(reads)).containsOnly(3 - seen.successor()));
+                waiting()
+                        .untilAsserted(
+                                () -> assertThat(centersReachedVia(writePort)).containsOnly(isolation.successor()));
+                waiting()
+                        .untilAsserted(
+                                () -> assertThat(centersReachedVia(readPort)).containsOnly(3 - isolation.successor()));
                 waiting().until(centers.servers().get(0)::isSeenReadOnly);
 
-                centers.killNode(seen.successor());
+                centers.killNode(isolation.successor());
                 waiting()
-                        .untilAsserted(() -> assertThat(warnings(centers, 3 - seen.successor()))
+                        .untilAsserted(() -> assertThat(warnings(centers, 3 - isolation.successor()))
                                 .contains("no_isolation_fence"));
             } finally {
                 proxy.destroyForcibly();
@@ -91,10 +99,10 @@ class IsolatedDataCenterIT {
 
     @Test
     @Tag("long")
-    void aShortPartitionIsUndoneAndLosingNodesFencesNothing() throws Exception {
+    void theFenceIsLiftedAfterAShortPartitionAndNodeCrashesDoNotFenceThePrimary() throws Exception {
         Assumptions.assumeTrue(Files.isExecutable(HAPROXY), "HAProxy is not installed");
         try (Sandbox sandbox = Sandbox.open(message -> {});
-                DataCenters centers = new DataCenters(NodeOptions.java())) {
+                DataCenters centers = new DataCenters(NodeOptions.javaCommand())) {
             centers.start(
                     sandbox,
                     ServerDistribution.MARIADB_11_4,
@@ -116,24 +124,26 @@ class IsolatedDataCenterIT {
                             .as(centers::logs)
                             .contains("01"));
             centers.awaitHealthy(0);
-            loseAllNodes(centers);
+            assertWritesContinueWithoutNodes(centers);
         }
     }
 
     private static List<String> warnings(DataCenters centers, int center) throws InterruptedException {
         return centers.get(center, "v2/readiness")
-                .map(answer -> answer.findValuesAsText("kind"))
+                .map(response -> response.findValuesAsText("kind"))
                 .orElse(List.of());
     }
 
-    private void loseAllNodes(DataCenters centers) throws IOException {
+    private void assertWritesContinueWithoutNodes(DataCenters centers) throws IOException {
         Process proxy = startProxy(centers);
         try {
-            waiting().untilAsserted(() -> assertThat(centersBehind(writes)).containsOnly(0));
+            waiting()
+                    .untilAsserted(
+                            () -> assertThat(centersReachedVia(writePort)).containsOnly(0));
             for (List<Integer> killed : List.of(List.of(1, 2), List.of(0))) {
                 killed.forEach(centers::killNode);
                 waiting().during(Duration.ofSeconds(8)).untilAsserted(() -> {
-                    assertThat(centersBehind(writes)).containsOnly(0);
+                    assertThat(centersReachedVia(writePort)).containsOnly(0);
                     assertThat(centers.servers().get(0).isSeenReadOnly()).isFalse();
                 });
             }
@@ -152,15 +162,16 @@ class IsolatedDataCenterIT {
                 "SET GLOBAL rpl_semi_sync_master_timeout = 600000", "SET GLOBAL rpl_semi_sync_master_enabled = 1");
         waiting()
                 .until(() -> centers.get(0, "instance/" + primary.key().host() + "/" + primary.port())
-                        .filter(seen -> seen.path("SemiSyncMasterEnabled").asBoolean())
+                        .filter(instance ->
+                                instance.path("SemiSyncMasterEnabled").asBoolean())
                         .isPresent());
     }
 
     private Process startProxy(DataCenters centers) throws IOException {
         String text = Files.readString(Path.of("conf/haproxy-mysql.cfg"))
                 .replace("3300", Integer.toString(FreePort.take()))
-                .replace("0.0.0.0:3306", "127.0.0.1:" + writes)
-                .replace("0.0.0.0:3307", "127.0.0.1:" + reads);
+                .replace("0.0.0.0:3306", "127.0.0.1:" + writePort)
+                .replace("0.0.0.0:3307", "127.0.0.1:" + readPort);
         for (int number = 1; number <= 3; number++) {
             InstanceKey server = centers.servers().get(number - 1).key();
             text = text.replace("db" + number + ".example.com:3306", server.toString())
@@ -175,7 +186,7 @@ class IsolatedDataCenterIT {
     }
 
     /** The data centers, counted from 0, that several new connections reach. */
-    private static Set<Integer> centersBehind(int port) throws SQLException {
+    private static Set<Integer> centersReachedVia(int port) throws SQLException {
         Set<Integer> reached = new HashSet<>();
         for (int i = 0; i < 3; i++) {
             try (Connection connection = DriverManager.getConnection(

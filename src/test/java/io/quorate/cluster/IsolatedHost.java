@@ -17,9 +17,9 @@ import java.util.regex.Pattern;
 final class IsolatedHost implements Network {
 
     /** The name under which the node reaches the test's servers. */
-    static final String SERVERS = "servers.quorate.test";
+    static final String SERVERS_HOST_NAME = "servers.quorate.test";
 
-    private static final String ENTER = "mount --bind \"$0/hosts\" /etc/hosts"
+    private static final String SETUP_SCRIPT = "mount --bind \"$0/hosts\" /etc/hosts"
             + " && mount --bind \"$0/resolv.conf\" /etc/resolv.conf && hostname isolated-node && exec \"$@\"";
 
     private final NamespaceNetwork network = NamespaceNetwork.open(1);
@@ -27,7 +27,7 @@ final class IsolatedHost implements Network {
     private final List<TcpRelay> relays = new ArrayList<>();
     private final List<String> addresses =
             List.of(network.hostAddress(), network.hostAddress().replaceFirst("254$", "253"));
-    private int current;
+    private int addressIndex;
     private String ownName = "isolated-node";
 
     IsolatedHost(Path folder) throws IOException {
@@ -36,16 +36,16 @@ final class IsolatedHost implements Network {
                 Commands.run("ip", "-o", "addr", "show", "to", addresses.get(0)).split("\\s+")[1];
         Commands.run("ip", "addr", "add", addresses.get(1) + "/25", "dev", bridge);
         Files.writeString(folder.resolve("resolv.conf"), "nameserver 127.0.0.1\noptions timeout:30 attempts:5\n");
-        inside(
+        runInNamespace(
                 "nft",
                 "add table inet host; add chain inet host dns { type filter hook input priority 0; };"
                         + " add rule inet host dns udp dport 53 drop;"
                         + " add chain inet host in { type filter hook input priority 0; };"
                         + " add chain inet host out { type filter hook output priority 0; }");
-        resolve(true);
+        setServersResolvable(true);
     }
 
-    /** Serves a loopback port of this machine at both addresses that {@link #SERVERS} can have. */
+    /** Serves a loopback port of this machine at both addresses that {@link #SERVERS_HOST_NAME} can have. */
     void expose(int port, int loopbackPort) throws IOException {
         for (String address : addresses) {
             relays.add(new TcpRelay(address, port, loopbackPort));
@@ -53,17 +53,17 @@ final class IsolatedHost implements Network {
     }
 
     String serversAddress() {
-        return addresses.get(current);
+        return addresses.get(addressIndex);
     }
 
-    /** With false, lookups of {@link #SERVERS} go to the silent DNS server. */
-    void resolve(boolean isListed) {
+    /** With false, lookups of {@link #SERVERS_HOST_NAME} go to the silent DNS server. */
+    void setServersResolvable(boolean isListed) {
         try {
             // Written in place, because a bind mount keeps showing a file that was replaced.
             Files.writeString(
                     folder.resolve("hosts"),
                     "127.0.0.1 localhost " + ownName + "\n"
-                            + (isListed ? serversAddress() + " " + SERVERS + "\n" : ""));
+                            + (isListed ? serversAddress() + " " + SERVERS_HOST_NAME + "\n" : ""));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -72,15 +72,15 @@ final class IsolatedHost implements Network {
     /** Sends lookups of the host's own name to the silent DNS server. */
     void unlistOwnName() {
         ownName = "";
-        resolve(true);
+        setServersResolvable(true);
     }
 
     /** Moves the name to the other address. The old one goes silent. */
     void moveServers() {
         heal();
         dropServerTraffic();
-        current = 1 - current;
-        resolve(true);
+        addressIndex = 1 - addressIndex;
+        setServersResolvable(true);
     }
 
     void dropServerTraffic() {
@@ -90,7 +90,7 @@ final class IsolatedHost implements Network {
 
     /** Drops the packets of the open connections only, as a NAT gateway that lost its state does. */
     void dropOpenConnections() {
-        Matcher ports = Pattern.compile(":(\\d+)\\s+\\S+:\\d+").matcher(connections("-tnH"));
+        Matcher ports = Pattern.compile(":(\\d+)\\s+\\S+:\\d+").matcher(runSsOnConnections("-tnH"));
         while (ports.find()) {
             drop("in", "tcp dport " + ports.group(1));
             drop("out", "tcp sport " + ports.group(1));
@@ -98,22 +98,22 @@ final class IsolatedHost implements Network {
     }
 
     void resetConnections() {
-        connections("-KtnH");
+        runSsOnConnections("-KtnH");
     }
 
-    private String connections(String options) {
-        return inside("ss", options, "state", "established", "sport", "!=", ":" + httpPort());
+    private String runSsOnConnections(String options) {
+        return runInNamespace("ss", options, "state", "established", "sport", "!=", ":" + httpPort());
     }
 
     private void drop(String chain, String packets) {
-        inside("nft", "add rule inet host " + chain + " " + packets + " drop");
+        runInNamespace("nft", "add rule inet host " + chain + " " + packets + " drop");
     }
 
     void heal() {
-        inside("nft", "flush chain inet host in; flush chain inet host out");
+        runInNamespace("nft", "flush chain inet host in; flush chain inet host out");
     }
 
-    private String inside(String... command) {
+    private String runInNamespace(String... command) {
         List<String> fullCommand = new ArrayList<>(network.nodeHosts().get(0).commandPrefix());
         fullCommand.addAll(List.of(command));
         return Commands.run(fullCommand.toArray(String[]::new));
@@ -123,7 +123,7 @@ final class IsolatedHost implements Network {
     public List<NodeHost> nodeHosts() {
         NodeHost nodeHost = network.nodeHosts().get(0);
         List<String> prefix = new ArrayList<>(nodeHost.commandPrefix());
-        prefix.addAll(List.of("unshare", "--mount", "--uts", "sh", "-c", ENTER, folder.toString()));
+        prefix.addAll(List.of("unshare", "--mount", "--uts", "sh", "-c", SETUP_SCRIPT, folder.toString()));
         return List.of(new NodeHost(nodeHost.peerAddress(), nodeHost.clientAddress(), prefix));
     }
 
@@ -142,8 +142,8 @@ final class IsolatedHost implements Network {
         try (network) {
             // Sockets that still retransmit keep the namespace alive, and with it the names of its links.
             heal();
-            inside("ip", "link", "del", "eth0");
-            inside("ip", "link", "del", "eth1");
+            runInNamespace("ip", "link", "del", "eth0");
+            runInNamespace("ip", "link", "del", "eth1");
             for (TcpRelay relay : relays) {
                 relay.close();
             }

@@ -22,17 +22,17 @@ record KeyClient(NodeGroup group) {
 
     /** Does a linearizable read. Returns the text {@code absent} if the key does not exist. */
     String read(ClusterNode node, String key) {
-        List<String> found = new ArrayList<>();
+        List<String> values = new ArrayList<>();
         group.await(node + " reads " + key, () -> {
             Optional<Response> response = node.get(PATH + "/" + key + "?consistency=linearizable");
             response.filter(Response::isOk)
                     .map(Response::body)
                     .map(body -> body.substring(body.indexOf(':') + 1, body.lastIndexOf('}')))
                     .map(value -> value.replace("\"", ""))
-                    .or(() -> response.filter(one -> one.status() == 404).map(one -> "absent"))
-                    .ifPresent(found::add);
-            return !found.isEmpty();
+                    .or(() -> response.filter(reply -> reply.status() == 404).map(reply -> "absent"))
+                    .ifPresent(values::add);
+            return !values.isEmpty();
         });
-        return found.get(0);
+        return values.get(0);
     }
 }

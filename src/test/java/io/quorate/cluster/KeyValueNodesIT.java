@@ -29,26 +29,26 @@ class KeyValueNodesIT {
     @BeforeEach
     void configureNodes() throws IOException {
         folder = Files.createTempDirectory("quorate-kv");
-        int first = freeHttpPortWithFreeRaftPort();
-        int second = freeHttpPortWithFreeRaftPort();
-        int third = FreePort.take();
-        int durable = freeHttpPortWithFreeRaftPort();
-        String join = ":" + first;
+        int firstPort = freeHttpPortWithFreeRaftPort();
+        int secondPort = freeHttpPortWithFreeRaftPort();
+        int thirdPort = FreePort.take();
+        int durablePort = freeHttpPortWithFreeRaftPort();
+        String joinAddress = ":" + firstPort;
         group = new NodeGroup(
                 folder,
                 List.of(
-                        node(0, first, "--haddr", ":" + first),
-                        node(1, second, "-haddr", ":" + second, "-rjoin", join),
+                        node(0, firstPort, "--haddr", ":" + firstPort),
+                        node(1, secondPort, "-haddr", ":" + secondPort, "-rjoin", joinAddress),
                         node(
                                 2,
-                                third,
+                                thirdPort,
                                 "--haddr",
-                                ":" + third,
+                                ":" + thirdPort,
                                 "--raddr",
                                 ":" + FreePort.take(),
                                 "--rjoin",
-                                join + ",:" + second),
-                        node(3, durable, "--haddr", ":" + durable, "--rmem=false")));
+                                joinAddress + ",:" + secondPort),
+                        node(3, durablePort, "--haddr", ":" + durablePort, "--rmem=false")));
         keyClient = new KeyClient(group);
     }
 
@@ -65,13 +65,14 @@ class KeyValueNodesIT {
                 return port;
             }
         }
-        throw new IllegalStateException("found no free HTTP port whose default Raft port (HTTP port + 1000) is also free");
+        throw new IllegalStateException(
+                "found no free HTTP port whose default Raft port (HTTP port + 1000) is also free");
     }
 
     private ClusterNode node(int number, int http, String... options) throws IOException {
         Path nodeFolder = Files.createDirectories(folder.resolve("node" + number));
         Path data = nodeFolder.resolve("data");
-        List<String> command = new ArrayList<>(NodeOptions.classes().program());
+        List<String> command = new ArrayList<>(NodeOptions.fromClasspath().program());
         command.add("kv");
         command.addAll(List.of(options));
         command.addAll(List.of("--rdir", data.toString()));
@@ -119,12 +120,12 @@ class KeyValueNodesIT {
         int port = freeHttpPortWithFreeRaftPort();
         ClusterNode node =
                 node(4, port, "--haddr=127.0.0.1:" + port, "--iface=lo", "--rmem=false", "--config=" + config);
-        String ann = PlainHttp.basic("ann", "p");
+        String authorization = PlainHttp.basicAuthHeader("ann", "p");
         node.start();
         try {
             group.await(
                     "a write with the password succeeds",
-                    () -> node.request("POST", "/hraftd/key", ann, "{\"k\":\"v\"}")
+                    () -> node.request("POST", "/hraftd/key", authorization, "{\"k\":\"v\"}")
                             .filter(Response::isOk)
                             .isPresent());
             assertThat(node.request("GET", "/hraftd/key/k", "", "").map(Response::status))
@@ -132,7 +133,7 @@ class KeyValueNodesIT {
             assertThat(node.logOutput()).contains("Listening on /127.0.0.1:" + port, "warning: UseMutualTLS");
             group.await(
                     "the write is audited",
-                    () -> node.request("GET", "/api/audit", ann, "")
+                    () -> node.request("GET", "/api/audit", authorization, "")
                             .filter(response -> response.body().contains("ann@127.0.0.1"))
                             .isPresent());
         } finally {
@@ -164,12 +165,12 @@ class KeyValueNodesIT {
         group.await("the first node knows its peers", () -> peersOf(first).split("\",\"").length == 3);
         ClusterNode leader = group.leader();
         leader.kill();
-        ClusterNode next = group.leaderAmong(group.others(leader));
-        assertThat(keyClient.read(next, "user3")).isEqualTo("joker");
-        keyClient.write(next, "user4", "wayne");
+        ClusterNode newLeader = group.leaderAmong(group.others(leader));
+        assertThat(keyClient.read(newLeader, "user3")).isEqualTo("joker");
+        keyClient.write(newLeader, "user4", "wayne");
         leader.start();
         group.awaitHealthy(members());
-        awaitVoters(next, 3);
+        awaitVoters(newLeader, 3);
         assertThat(keyClient.read(leader, "user4")).isEqualTo("wayne");
         assertThat(group.nodes().stream().filter(ClusterNode::isLeader)).hasSizeLessThanOrEqualTo(1);
         return group.leader();
@@ -177,8 +178,8 @@ class KeyValueNodesIT {
 
     private static String peersOf(ClusterNode node) {
         try {
-            return Files.readString(node.data().resolve("peers.json"));
-        } catch (IOException notYet) {
+            return Files.readString(node.dataFolder().resolve("peers.json"));
+        } catch (IOException notCreatedYet) {
             return "";
         }
     }
@@ -211,7 +212,7 @@ class KeyValueNodesIT {
         assertThat(log).doesNotExist();
     }
 
-    private void awaitVoters(ClusterNode contactNode, int number) {
-        group.await(number + " voters", () -> RaftStats.voters(contactNode) == number);
+    private void awaitVoters(ClusterNode contactNode, int count) {
+        group.await(count + " voters", () -> RaftStats.voters(contactNode) == count);
     }
 }

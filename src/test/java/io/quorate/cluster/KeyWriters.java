@@ -30,7 +30,7 @@ final class KeyWriters implements AutoCloseable {
 
     private final AtomicInteger numbers = new AtomicInteger();
     private final List<Integer> acknowledged = Collections.synchronizedList(new ArrayList<>());
-    private final Map<ClusterNode, Long> lastAcknowledgedCall = new ConcurrentHashMap<>();
+    private final Map<ClusterNode, Long> lastAcknowledgedSendNanos = new ConcurrentHashMap<>();
     private volatile String padding = "";
     private volatile boolean isClosed;
 
@@ -47,10 +47,10 @@ final class KeyWriters implements AutoCloseable {
         try (PlainHttp http = node.connect(RESPONSE_TIMEOUT)) {
             while (!isClosed) {
                 int number = numbers.incrementAndGet();
-                long call = System.nanoTime();
+                long sentAtNanos = System.nanoTime();
                 if (isAcknowledged(http, number)) {
                     acknowledged.add(number);
-                    lastAcknowledgedCall.put(node, call);
+                    lastAcknowledgedSendNanos.put(node, sentAtNanos);
                 }
                 LockSupport.parkNanos(pause.toNanos());
             }
@@ -61,7 +61,7 @@ final class KeyWriters implements AutoCloseable {
         String body = "{\"%s\":\"%d\",\"padding\":\"%s\"}".formatted(key(number), number, padding);
         try {
             return http.send("POST", "/hraftd/key", "", body).isOk();
-        } catch (IOException noAnswer) {
+        } catch (IOException noResponse) {
             return false;
         }
     }
@@ -79,13 +79,13 @@ final class KeyWriters implements AutoCloseable {
         padding = "x".repeat(bytes);
     }
 
-    int count() {
+    int acknowledgedCount() {
         return acknowledged.size();
     }
 
     /** Whether the node acknowledged a write that was sent after this {@link System#nanoTime}. */
-    boolean isServedBy(ClusterNode node, long since) {
-        return lastAcknowledgedCall.getOrDefault(node, since) - since > 0;
+    boolean hasAcknowledgedWriteSince(ClusterNode node, long sinceNanos) {
+        return lastAcknowledgedSendNanos.getOrDefault(node, sinceNanos) - sinceNanos > 0;
     }
 
     /** The acknowledged keys that a linearizable read at this node lacks; empty if the node does not answer. */

@@ -25,7 +25,7 @@ final class KubernetesApi implements AutoCloseable {
         List.of("etcd", "kube-apiserver", "kubectl", "helm").forEach(Distribution::assumeInstalled);
         Certificates certificates = new Certificates(folder);
         certificates.createAuthority("kubernetes");
-        Certificates.Issued tls = certificates.certificate("kubernetes", "api", "IP:127.0.0.1");
+        Certificates.IssuedCertificate tls = certificates.issue("kubernetes", "api", "IP:127.0.0.1");
         String token = UUID.randomUUID().toString();
         Files.writeString(folder.resolve("tokens"), token + ",test,test,system:masters\n");
         int port = FreePort.take();
@@ -62,7 +62,7 @@ final class KubernetesApi implements AutoCloseable {
                 "--service-account-signing-key-file=" + tls.key());
         PackagedFailover.await(
                 () -> Commands.run("tail", folder + "/etcd.log", folder + "/kube-apiserver.log"),
-                () -> Commands.outcome(isolated("kubectl", "get", "--raw=/readyz"))
+                () -> Commands.runUnchecked(withIsolatedEnvironment("kubectl", "get", "--raw=/readyz"))
                                 .status()
                         == 0);
         run("kubectl", "create", "namespace", "databases");
@@ -81,15 +81,15 @@ final class KubernetesApi implements AutoCloseable {
     }
 
     /** Runs kubectl or helm, which must succeed. */
-    String run(String... words) {
-        return Commands.run(isolated(words).toArray(String[]::new));
+    String run(String... command) {
+        return Commands.run(withIsolatedEnvironment(command).toArray(String[]::new));
     }
 
     JsonNode get(String resource) throws IOException {
         return new ObjectMapper().readTree(run("kubectl", "get", resource, "--output=json"));
     }
 
-    private List<String> isolated(String... words) {
+    private List<String> withIsolatedEnvironment(String... command) {
         return Stream.concat(
                         Stream.of(
                                 "env",
@@ -97,15 +97,15 @@ final class KubernetesApi implements AutoCloseable {
                                 "PATH=" + System.getenv("PATH"),
                                 "HOME=" + folder,
                                 "KUBECONFIG=" + folder + "/kubeconfig"),
-                        Stream.of(words))
+                        Stream.of(command))
                 .toList();
     }
 
-    private void spawn(String... words) throws IOException {
-        processes.add(new ProcessBuilder(isolated(words))
+    private void spawn(String... command) throws IOException {
+        processes.add(new ProcessBuilder(withIsolatedEnvironment(command))
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
-                .redirectOutput(folder.resolve(words[0] + ".log").toFile())
+                .redirectOutput(folder.resolve(command[0] + ".log").toFile())
                 .start());
     }
 

@@ -47,7 +47,7 @@ record LargeWrites(NodeGroup group) {
         throw new AssertionError("114 keys were stored without a refusal");
     }
 
-    void assertHolds(ClusterNode node, String prefix, int keys) {
+    void assertHasKeys(ClusterNode node, String prefix, int keys) {
         for (int i = 0; i < keys; i++) {
             assertThat(new KeyClient(group).read(node, prefix + i).equals(VALUE))
                     .as("%s%d on %s", prefix, i, node)

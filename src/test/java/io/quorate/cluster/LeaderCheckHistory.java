@@ -15,7 +15,7 @@ import java.util.Optional;
 final class LeaderCheckHistory {
 
     /** One check; a failed request counts as negative. Times are in nanoseconds on a single clock. */
-    record Check(int node, long call, long returned, boolean isLeader) {}
+    record Check(int node, long callNanos, long returnNanos, boolean isLeader) {}
 
     /** Another node claimed leadership between two consecutive positive checks of one node. */
     record Violation(Check first, Check second, Check other) {}
@@ -28,12 +28,12 @@ final class LeaderCheckHistory {
     }
 
     Optional<Violation> firstViolation() {
-        for (List<Check> answers : byNode) {
-            for (int i = 1; i < answers.size(); i++) {
-                if (answers.get(i - 1).isLeader && answers.get(i).isLeader) {
-                    Optional<Violation> found = violationBetween(answers.get(i - 1), answers.get(i));
-                    if (found.isPresent()) {
-                        return found;
+        for (List<Check> checks : byNode) {
+            for (int i = 1; i < checks.size(); i++) {
+                if (checks.get(i - 1).isLeader && checks.get(i).isLeader) {
+                    Optional<Violation> violation = violationBetween(checks.get(i - 1), checks.get(i));
+                    if (violation.isPresent()) {
+                        return violation;
                     }
                 }
             }
@@ -42,12 +42,12 @@ final class LeaderCheckHistory {
     }
 
     private Optional<Violation> violationBetween(Check first, Check second) {
-        for (List<Check> answers : byNode) {
-            for (int i = firstCalledAfter(answers, first.returned);
-                    i < answers.size() && answers.get(i).call <= second.call;
+        for (List<Check> checks : byNode) {
+            for (int i = firstCalledAfter(checks, first.returnNanos);
+                    i < checks.size() && checks.get(i).callNanos <= second.callNanos;
                     i++) {
-                Check other = answers.get(i);
-                if (other.isLeader && other.node != first.node && other.returned < second.call) {
+                Check other = checks.get(i);
+                if (other.isLeader && other.node != first.node && other.returnNanos < second.callNanos) {
                     return Optional.of(new Violation(first, second, other));
                 }
             }
@@ -55,12 +55,12 @@ final class LeaderCheckHistory {
         return Optional.empty();
     }
 
-    private static int firstCalledAfter(List<Check> answers, long instant) {
+    private static int firstCalledAfter(List<Check> checks, long instant) {
         int low = 0;
-        int high = answers.size();
+        int high = checks.size();
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (answers.get(middle).call > instant) {
+            if (checks.get(middle).callNanos > instant) {
                 high = middle;
             } else {
                 low = middle + 1;
@@ -76,11 +76,11 @@ final class LeaderCheckHistory {
     /** The longest time without a positive response from any node, in nanoseconds. */
     long longestGap() {
         List<Check> positives = new ArrayList<>();
-        byNode.forEach(answers -> answers.stream().filter(Check::isLeader).forEach(positives::add));
-        positives.sort((a, b) -> Long.compare(a.returned, b.returned));
+        byNode.forEach(checks -> checks.stream().filter(Check::isLeader).forEach(positives::add));
+        positives.sort((a, b) -> Long.compare(a.returnNanos, b.returnNanos));
         long longest = 0;
         for (int i = 1; i < positives.size(); i++) {
-            longest = Math.max(longest, positives.get(i).returned - positives.get(i - 1).returned);
+            longest = Math.max(longest, positives.get(i).returnNanos - positives.get(i - 1).returnNanos);
         }
         return longest;
     }

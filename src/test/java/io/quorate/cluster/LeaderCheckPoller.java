@@ -21,7 +21,7 @@ final class LeaderCheckPoller implements AutoCloseable {
 
     private final class PollingThread extends Thread {
         private final ClusterNode node;
-        private final List<Check> answers = new ArrayList<>();
+        private final List<Check> checks = new ArrayList<>();
 
         PollingThread(ClusterNode node) {
             super("leader-check " + node.number());
@@ -33,10 +33,10 @@ final class LeaderCheckPoller implements AutoCloseable {
         public void run() {
             try (PlainHttp http = node.connect(RESPONSE_TIMEOUT)) {
                 while (!isStopped) {
-                    long call = System.nanoTime();
+                    long callNanos = System.nanoTime();
                     boolean isLeader = claimsLeadership(http);
-                    answers.add(new Check(node.number(), call, System.nanoTime(), isLeader));
-                    LockSupport.parkNanos(call + period.toNanos() - System.nanoTime());
+                    checks.add(new Check(node.number(), callNanos, System.nanoTime(), isLeader));
+                    LockSupport.parkNanos(callNanos + period.toNanos() - System.nanoTime());
                 }
             }
         }
@@ -44,7 +44,7 @@ final class LeaderCheckPoller implements AutoCloseable {
         private static boolean claimsLeadership(PlainHttp http) {
             try {
                 return http.get("/api/leader-check").isOk();
-            } catch (IOException none) {
+            } catch (IOException noResponse) {
                 return false;
             }
         }
@@ -73,14 +73,16 @@ final class LeaderCheckPoller implements AutoCloseable {
             throw new IllegalStateException("interrupted", e);
         }
         return new LeaderCheckHistory(
-                threads.stream().map(thread -> thread.answers).toList());
+                threads.stream().map(thread -> thread.checks).toList());
     }
 
     /** Stops polling, and fails if two nodes were leaders at the same time. */
     void assertNeverTwoLeaders() {
-        LeaderCheckHistory answers = stop();
-        assertThat(answers.positiveCount()).as("positive leader-check responses").isPositive();
-        assertThat(answers.firstViolation()).as("two leaders at one instant").isEmpty();
+        LeaderCheckHistory history = stop();
+        assertThat(history.positiveCount())
+                .as("positive leader-check responses")
+                .isPositive();
+        assertThat(history.firstViolation()).as("two leaders at one instant").isEmpty();
     }
 
     @Override

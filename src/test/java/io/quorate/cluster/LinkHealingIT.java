@@ -25,7 +25,7 @@ class LinkHealingIT {
     /** TCP retransmits about 51 s and 105 s after the first loss, and not in between. */
     private static final Duration LONG_PARTITION = Duration.ofSeconds(57);
 
-    private static final Duration BEFORE_NEXT_RETRANSMISSION = Duration.ofSeconds(40);
+    private static final Duration LESS_THAN_RETRANSMISSION_DELAY = Duration.ofSeconds(40);
 
     private NamespaceNetwork network;
     private HostsFile hosts;
@@ -34,14 +34,15 @@ class LinkHealingIT {
 
     @BeforeAll
     void start(@TempDir Path folder) {
-        NamespaceNetwork.firewallUnavailable().ifPresent(Assumptions::abort);
+        NamespaceNetwork.whyFirewallUnavailable().ifPresent(Assumptions::abort);
         network = NamespaceNetwork.open(NAMES.size());
         hosts = new HostsFile(folder);
         for (int i = 0; i < NAMES.size(); i++) {
             hosts.set(NAMES.get(i), network.address(i));
         }
-        NodeOptions options =
-                NodeOptions.classes().withJvm(hosts.jvmOption()).with("RaftBind", NodeFile.text("0.0.0.0"));
+        NodeOptions options = NodeOptions.fromClasspath()
+                .withJvmOption(hosts.jvmOption())
+                .with("RaftBind", NodeConfigFile.jsonString("0.0.0.0"));
         group = NodeGroup.of(network, options, NAMES, Map.of());
         group.start();
         keyClient = new KeyClient(group);
@@ -98,7 +99,7 @@ class LinkHealingIT {
 
         network.heal();
 
-        group.await(partitioned + " is healthy", BEFORE_NEXT_RETRANSMISSION, partitioned::isHealthy);
+        group.await(partitioned + " is healthy", LESS_THAN_RETRANSMISSION_DELAY, partitioned::isHealthy);
         assertThat(keyClient.read(partitioned, "partition")).isEqualTo("1");
         group.assertAtMostOneElectionSince(term);
         group.await("only two connections from each peer are left", () -> inboundConnections(partitioned) == 4);

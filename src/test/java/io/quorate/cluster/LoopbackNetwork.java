@@ -12,16 +12,16 @@ public final class LoopbackNetwork implements Network {
 
     private static final int MAX_NETWORKS = 8;
     private static final int ADDRESSES_PER_NETWORK = 16;
-    private static final AtomicInteger NETWORKS = new AtomicInteger();
+    private static final AtomicInteger NETWORK_COUNTER = new AtomicInteger();
 
-    private final int first;
+    private final int firstHostNumber;
     private final List<NodeHost> nodeHosts;
     private final int httpPort = FreePort.take();
     private final int raftPort = FreePort.take();
 
     public LoopbackNetwork(int size) {
-        this.first = NETWORKS.getAndIncrement() % MAX_NETWORKS * ADDRESSES_PER_NETWORK + 1;
-        this.nodeHosts = IntStream.range(first, first + size)
+        this.firstHostNumber = NETWORK_COUNTER.getAndIncrement() % MAX_NETWORKS * ADDRESSES_PER_NETWORK + 1;
+        this.nodeHosts = IntStream.range(firstHostNumber, firstHostNumber + size)
                 .mapToObj(LoopbackNetwork::address)
                 .map(address -> new NodeHost(address, address, List.of()))
                 .toList();
@@ -34,7 +34,7 @@ public final class LoopbackNetwork implements Network {
 
     /** A second, unused address for the node. */
     String secondAddress(int node) {
-        return address(first + ADDRESSES_PER_NETWORK / 2 + node);
+        return address(firstHostNumber + ADDRESSES_PER_NETWORK / 2 + node);
     }
 
     /** Whether the port is free on all addresses. */

@@ -18,17 +18,17 @@ class MembershipIT {
     private static final int SIZE = 3;
 
     private final Network network = new LoopbackNetwork(SIZE + 1);
-    private final NodeGroup group = NodeGroup.of(network, NodeOptions.classes());
-    private final RaftCommandRunner commands = new RaftCommandRunner(NodeOptions.classes());
+    private final NodeGroup group = NodeGroup.of(network, NodeOptions.fromClasspath());
+    private final RaftCommandRunner commands = new RaftCommandRunner(NodeOptions.fromClasspath());
     private final KeyClient keyClient = new KeyClient(group);
-    private final ClusterNode newcomer = group.node(SIZE);
+    private final ClusterNode joiningNode = group.node(SIZE);
 
     @BeforeEach
-    void listFounders() {
-        String nodes =
-                NodeFile.list(founders().stream().map(ClusterNode::raftAddress).toList());
-        founders().forEach(node -> node.file().set("RaftNodes", nodes));
-        newcomer.file().set("RaftNodes", "[]");
+    void configureRaftNodes() {
+        String nodes = NodeConfigFile.jsonArray(
+                initialMembers().stream().map(ClusterNode::raftAddress).toList());
+        initialMembers().forEach(node -> node.file().set("RaftNodes", nodes));
+        joiningNode.file().set("RaftNodes", "[]");
     }
 
     @AfterEach
@@ -37,7 +37,7 @@ class MembershipIT {
         network.close();
     }
 
-    private List<ClusterNode> founders() {
+    private List<ClusterNode> initialMembers() {
         return group.nodes().subList(0, SIZE);
     }
 
@@ -45,8 +45,9 @@ class MembershipIT {
         return node.raftAddress() + ":" + network.raftPort();
     }
 
-    private String http(ClusterNode node) {
-        return "http://" + node.http().getHostString() + ":" + node.http().getPort();
+    private String httpUrl(ClusterNode node) {
+        return "http://" + node.httpAddress().getHostString() + ":"
+                + node.httpAddress().getPort();
     }
 
     private void awaitVoters(List<ClusterNode> expected) {
@@ -60,18 +61,20 @@ class MembershipIT {
 
     @Test
     void aNodeThatFindsNoClusterExitsAndListsTheAddressesItTried() {
-        ClusterNode founder = group.node(0);
-        newcomer.file().set("RaftJoin", NodeFile.list(List.of(http(group.node(1)), id(group.node(2)))));
-        for (ClusterNode node : List.of(founder, newcomer)) {
+        ClusterNode initialMember = group.node(0);
+        joiningNode
+                .file()
+                .set("RaftJoin", NodeConfigFile.jsonArray(List.of(httpUrl(group.node(1)), id(group.node(2)))));
+        for (ClusterNode node : List.of(initialMember, joiningNode)) {
             node.file().set("RaftJoinTimeoutSeconds", "8");
             node.start();
         }
-        assertThat(awaitExitMessage(newcomer))
-                .contains("within 8 s (RaftJoinTimeoutSeconds)", "this node is " + id(newcomer))
-                .contains(http(group.node(1)) + " (cannot be reached", id(group.node(2)) + " (")
+        assertThat(awaitExitMessage(joiningNode))
+                .contains("within 8 s (RaftJoinTimeoutSeconds)", "this node is " + id(joiningNode))
+                .contains(httpUrl(group.node(1)) + " (cannot be reached", id(group.node(2)) + " (")
                 .contains("in RaftJoin", "quorate raft add");
-        assertThat(awaitExitMessage(founder))
-                .contains("within 8 s (RaftJoinTimeoutSeconds)", "this node is " + id(founder))
+        assertThat(awaitExitMessage(initialMember))
+                .contains("within 8 s (RaftJoinTimeoutSeconds)", "this node is " + id(initialMember))
                 .contains(id(group.node(1)) + ", " + id(group.node(2)) + " (RaftNodes)");
     }
 
@@ -88,60 +91,64 @@ class MembershipIT {
 
     @Test
     void raftCommandsAddAndRemoveMembersAndRecoverFromALostQuorum() {
-        group.start(founders());
+        group.start(initialMembers());
         ClusterNode contactNode = group.node(0);
         keyClient.write(contactNode, "kept", "1");
 
         joinThroughRaftJoin(contactNode);
         removeAndReaddMember(contactNode);
         transferLeadershipAndTakeSnapshot();
-        assertThat(commands.runAgainst(contactNode, "remove", id(newcomer)).status())
+        assertThat(commands.runAgainst(contactNode, "remove", id(joiningNode)).status())
                 .isZero();
-        newcomer.kill();
-        awaitVoters(founders());
+        joiningNode.kill();
+        awaitVoters(initialMembers());
 
         recoverFromSingleSurvivor();
     }
 
     private void joinThroughRaftJoin(ClusterNode contactNode) {
-        newcomer.file()
-                .set("RaftJoin", NodeFile.list(List.of("http://127.0.0.1:1", http(contactNode))))
+        joiningNode
+                .file()
+                .set("RaftJoin", NodeConfigFile.jsonArray(List.of("http://127.0.0.1:1", httpUrl(contactNode))))
                 .set("RaftJoinTimeoutSeconds", "60");
-        newcomer.start();
+        joiningNode.start();
         awaitVoters(group.nodes());
-        assertThat(keyClient.read(newcomer, "kept")).isEqualTo("1");
+        assertThat(keyClient.read(joiningNode, "kept")).isEqualTo("1");
 
-        Outcome status = commands.runAgainst(newcomer, "status");
+        Outcome status = commands.runAgainst(joiningNode, "status");
         assertThat(status.status()).as(status.output()).isZero();
         assertThat(status.output().lines().filter(line -> line.startsWith("127.")))
                 .hasSize(SIZE + 1)
-                .anyMatch(line -> line.startsWith(id(newcomer)) && line.contains("voter"));
-        assertThat(commands.runAgainst(newcomer, "status", "--json").output()).contains("\"members\"");
+                .anyMatch(line -> line.startsWith(id(joiningNode)) && line.contains("voter"));
+        assertThat(commands.runAgainst(joiningNode, "status", "--json").output())
+                .contains("\"members\"");
     }
 
     /** The member is wiped before its restart, so it waits to be added. */
     private void removeAndReaddMember(ClusterNode contactNode) {
-        Outcome removed = commands.runAgainst(newcomer, "remove", id(newcomer));
+        Outcome removed = commands.runAgainst(joiningNode, "remove", id(joiningNode));
         assertThat(removed.status()).as(removed.output()).isZero();
-        awaitVoters(founders());
-        newcomer.kill();
-        newcomer.wipe();
-        newcomer.file()
+        awaitVoters(initialMembers());
+        joiningNode.kill();
+        joiningNode.wipe();
+        joiningNode
+                .file()
                 .set("RaftJoin", "[]")
                 .set(
                         "RaftNodes",
-                        NodeFile.list(group.nodes().stream()
+                        NodeConfigFile.jsonArray(group.nodes().stream()
                                 .map(ClusterNode::raftAddress)
                                 .toList()));
 
-        Outcome added = commands.runAgainst(contactNode, "add", newcomer.raftAddress(), "--data-center", "elsewhere");
-        assertThat(added.output()).contains(id(newcomer)).contains("learner");
+        Outcome added =
+                commands.runAgainst(contactNode, "add", joiningNode.raftAddress(), "--data-center", "elsewhere");
+        assertThat(added.output()).contains(id(joiningNode)).contains("learner");
         assertThat(added.status()).isZero();
-        Outcome tooEarly = commands.runAgainst(contactNode, "promote", id(newcomer));
-        assertThat(tooEarly.status()).as(tooEarly.output()).isNotZero();
-        newcomer.start();
+        Outcome prematurePromotion = commands.runAgainst(contactNode, "promote", id(joiningNode));
+        assertThat(prematurePromotion.status()).as(prematurePromotion.output()).isNotZero();
+        joiningNode.start();
         awaitVoters(group.nodes());
-        assertThat(keyClient.read(newcomer, "kept")).isEqualTo("1");
+        assertThat(keyClient.read(joiningNode, "kept")).isEqualTo("1");
         Outcome unknown = commands.runAgainst(contactNode, "remove", "nobody:1");
         assertThat(unknown.status()).isNotZero();
         assertThat(unknown.output()).contains("node nobody:1 is not a member of the Raft cluster");
@@ -160,47 +167,49 @@ class MembershipIT {
         Outcome snapshot = commands.runAgainst(follower, "snapshot");
         assertThat(snapshot.output()).containsPattern("Snapshot taken at index [1-9]");
         assertThat(RaftStats.stat(follower, "last_snapshot_index")).isNotEqualTo("0");
-        Outcome running = commands.recover(follower);
-        assertThat(running.status()).isNotZero();
-        assertThat(running.output()).contains("in use").doesNotContain("\tat ");
+        Outcome recoverWhileRunning = commands.recover(follower);
+        assertThat(recoverWhileRunning.status()).isNotZero();
+        assertThat(recoverWhileRunning.output()).contains("in use").doesNotContain("\tat ");
     }
 
     private void recoverFromSingleSurvivor() {
         ClusterNode survivor = group.node(0);
-        ClusterNode emptied = group.node(1);
-        ClusterNode old = group.node(2);
-        founders().forEach(ClusterNode::kill);
+        ClusterNode wipedMember = group.node(1);
+        ClusterNode staleMember = group.node(2);
+        initialMembers().forEach(ClusterNode::kill);
         Outcome dryRun = commands.recover(survivor);
         assertThat(dryRun.status()).as(dryRun.output()).isEqualTo(2);
         assertThat(dryRun.output()).contains("holds entries up to").contains("Nothing was changed");
-        Outcome done = commands.recover(survivor, "--accept-data-loss");
-        assertThat(done.status()).as(done.output()).isZero();
+        Outcome recovered = commands.recover(survivor, "--accept-data-loss");
+        assertThat(recovered.status()).as(recovered.output()).isZero();
 
         survivor.start();
         group.await(survivor + " is the leader of a one-node cluster", survivor::isLeader);
         assertThat(keyClient.read(survivor, "kept")).isEqualTo("1");
-        assertOldMemberIsRefused(survivor, old);
+        assertOldMemberIsRefused(survivor, staleMember);
 
-        emptied.wipe();
-        old.wipe();
-        assertThat(commands.runAgainst(survivor, "add", emptied.raftAddress()).status())
+        wipedMember.wipe();
+        staleMember.wipe();
+        assertThat(commands.runAgainst(survivor, "add", wipedMember.raftAddress())
+                        .status())
                 .isZero();
-        Stream.of(emptied, old).forEach(ClusterNode::start);
-        awaitVoters(founders());
-        assertThat(keyClient.read(old, "kept")).isEqualTo("1");
+        Stream.of(wipedMember, staleMember).forEach(ClusterNode::start);
+        awaitVoters(initialMembers());
+        assertThat(keyClient.read(staleMember, "kept")).isEqualTo("1");
     }
 
     /** The old member is added again without being wiped. */
-    private void assertOldMemberIsRefused(ClusterNode survivor, ClusterNode old) {
-        assertThat(commands.runAgainst(survivor, "add", old.raftAddress()).status())
+    private void assertOldMemberIsRefused(ClusterNode survivor, ClusterNode staleMember) {
+        assertThat(commands.runAgainst(survivor, "add", staleMember.raftAddress())
+                        .status())
                 .isZero();
-        old.start();
+        staleMember.start();
         group.await(
-                old + " is refused",
+                staleMember + " is refused",
                 () -> survivor.logOutput().contains("belongs to Raft cluster")
-                        && old.logOutput().contains("belongs to Raft cluster"));
-        assertThat(old.isHealthy()).isFalse();
+                        && staleMember.logOutput().contains("belongs to Raft cluster"));
+        assertThat(staleMember.isHealthy()).isFalse();
         assertThat(RaftStats.voterHosts(survivor)).containsExactly(survivor.raftAddress());
-        old.kill();
+        staleMember.kill();
     }
 }

@@ -33,7 +33,7 @@ class MigrationRecipeIT {
         try (SandboxTopology servers = TestServers.topology(ServerDistribution.MYSQL_8_0)
                         .replicas(2)
                         .start();
-                NodeGroup group = NodeGroup.of(new LoopbackNetwork(1), NodeOptions.classes())) {
+                NodeGroup group = NodeGroup.of(new LoopbackNetwork(1), NodeOptions.fromClasspath())) {
             servers.primary()
                     .execute(
                             "CREATE USER orchestrator@'%' IDENTIFIED BY 'secret'",
@@ -41,34 +41,36 @@ class MigrationRecipeIT {
                             "GRANT SELECT ON mysql.slave_master_info TO orchestrator@'%'");
             Path backend = new SampleBackend(
                             servers.servers().stream().map(SandboxServer::key).toList())
-                    .sqlite(folder, "orchestrator", "DELETE FROM topology_recovery");
-            Path vip = folder.resolve("vip");
+                    .writeSqliteFile(folder, "orchestrator", "DELETE FROM topology_recovery");
+            Path hookOutput = folder.resolve("vip");
             ClusterNode node = group.node(0);
-            String address = node.http().getHostString() + ":" + node.http().getPort();
-            NodeFile file = new NodeFile(
+            String address = node.httpAddress().getHostString() + ":"
+                    + node.httpAddress().getPort();
+            NodeConfigFile file = new NodeConfigFile(
                     node.file().path(),
                     Map.of(
-                            "BackendDB", NodeFile.text("sqlite"),
-                            "SQLite3DataFile", NodeFile.text(backend.toString()),
-                            "MySQLTopologyUser", NodeFile.text("orchestrator"),
-                            "MySQLTopologyPassword", NodeFile.text("secret"),
-                            "MySQLHostnameResolveMethod", NodeFile.text("none"),
-                            "RecoverMasterClusterFilters", NodeFile.list(List.of("*")),
-                            "PostMasterFailoverProcesses", NodeFile.list(List.of("echo {successorPort} >" + vip))));
+                            "BackendDB", NodeConfigFile.jsonString("sqlite"),
+                            "SQLite3DataFile", NodeConfigFile.jsonString(backend.toString()),
+                            "MySQLTopologyUser", NodeConfigFile.jsonString("orchestrator"),
+                            "MySQLTopologyPassword", NodeConfigFile.jsonString("secret"),
+                            "MySQLHostnameResolveMethod", NodeConfigFile.jsonString("none"),
+                            "RecoverMasterClusterFilters", NodeConfigFile.jsonArray(List.of("*")),
+                            "PostMasterFailoverProcesses",
+                                    NodeConfigFile.jsonArray(List.of("echo {successorPort} >" + hookOutput))));
 
-            file.set("ObserveOnly", "true").set("ListenAddress", NodeFile.text(address));
+            file.set("ObserveOnly", "true").set("ListenAddress", NodeConfigFile.jsonString(address));
             assertThat(Main.execute(List.of("check-config", file.path().toString())))
                     .isZero();
             node.start();
             await(
                     node,
-                    () -> client(address, "downtimed")
+                    () -> runClient(address, "downtimed")
                             .output()
                             .contains(":" + servers.primary().port()));
-            await(node, () -> client(address, "topology", "shop").output().split("\n", -1).length > 3);
-            Commands.Outcome trial = client(address, "readiness", "shop", "--output", "table");
-            assertThat(trial.status()).isOne();
-            assertThat(trial.output()).contains("ObserveOnly", "RELOAD");
+            await(node, () -> runClient(address, "topology", "shop").output().split("\n", -1).length > 3);
+            Commands.Outcome observeOnlyReadiness = runClient(address, "readiness", "shop", "--output", "table");
+            assertThat(observeOnlyReadiness.status()).isOne();
+            assertThat(observeOnlyReadiness.output()).contains("ObserveOnly", "RELOAD");
             servers.primary().execute("GRANT RELOAD ON *.* TO orchestrator@'%'");
 
             try (Connection orchestrator = DriverManager.getConnection("jdbc:sqlite:" + backend);
@@ -83,11 +85,11 @@ class MigrationRecipeIT {
             node.awaitExit();
             file.set("ObserveOnly", "false");
             node.start();
-            await(node, () -> client(address, "readiness").status() == 0);
+            await(node, () -> runClient(address, "readiness").status() == 0);
 
-            SandboxServer primary = PackagedFailover.killPrimary(servers, node::logOutput);
-            await(node, () -> vip.toFile().length() > 0);
-            assertThat(Files.readString(vip).strip()).isEqualTo(Integer.toString(primary.port()));
+            SandboxServer primary = PackagedFailover.killPrimaryAndAwaitFailover(servers, node::logOutput);
+            await(node, () -> hookOutput.toFile().length() > 0);
+            assertThat(Files.readString(hookOutput).strip()).isEqualTo(Integer.toString(primary.port()));
         }
     }
 
@@ -95,11 +97,11 @@ class MigrationRecipeIT {
         PackagedFailover.await(node::logOutput, condition);
     }
 
-    private static Commands.Outcome client(String address, String... words) {
+    private static Commands.Outcome runClient(String address, String... words) {
         List<String> command = new ArrayList<>(List.of("env", "QUORATE_API=http://" + address));
-        command.addAll(NodeOptions.java());
+        command.addAll(NodeOptions.javaCommand());
         command.add("io.quorate.cli.ClientMain");
         command.addAll(List.of(words));
-        return Commands.outcome(command);
+        return Commands.runUnchecked(command);
     }
 }

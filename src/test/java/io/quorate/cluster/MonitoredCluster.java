@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 public final class MonitoredCluster implements AutoCloseable {
 
     /** The MySQL account of nodes 1 and 2, which lets a link tell their connections from the leader's. */
-    static final String FOLLOWERS = "followers";
+    static final String FOLLOWER_ACCOUNT = "followers";
 
     static final List<String> DATA_CENTERS = List.of("east", "central", "west");
 
@@ -38,24 +38,26 @@ public final class MonitoredCluster implements AutoCloseable {
         servers = topology.replicas(2).start();
         servers.primary()
                 .execute(
-                        "CREATE USER " + FOLLOWERS + "@'%' IDENTIFIED BY 'quorate'",
-                        "GRANT ALL ON *.* TO " + FOLLOWERS + "@'%'");
+                        "CREATE USER " + FOLLOWER_ACCOUNT + "@'%' IDENTIFIED BY 'quorate'",
+                        "GRANT ALL ON *.* TO " + FOLLOWER_ACCOUNT + "@'%'");
         group = NodeGroup.of(new LoopbackNetwork(3), new NodeOptions(options.program(), settings));
         for (ClusterNode node : group.nodes()) {
             node.file()
-                    .set("DataCenter", NodeFile.text(DATA_CENTERS.get(node.number())))
-                    .set("NodeId", NodeFile.text(id(node.number())))
+                    .set("DataCenter", NodeConfigFile.jsonString(DATA_CENTERS.get(node.number())))
+                    .set("NodeId", NodeConfigFile.jsonString(id(node.number())))
                     .set(
                             "RaftNodes",
-                            NodeFile.list(group.nodes().stream()
+                            NodeConfigFile.jsonArray(group.nodes().stream()
                                     .map(each -> id(each.number()) + "@" + each.raftAddress())
                                     .toList()))
-                    .set("MySQLTopologyUser", NodeFile.text(node.number() == 0 ? "quorate" : FOLLOWERS))
-                    .set("MySQLTopologyPassword", NodeFile.text("quorate"))
-                    .set("MySQLHostnameResolveMethod", NodeFile.text("none"))
+                    .set(
+                            "MySQLTopologyUser",
+                            NodeConfigFile.jsonString(node.number() == 0 ? "quorate" : FOLLOWER_ACCOUNT))
+                    .set("MySQLTopologyPassword", NodeConfigFile.jsonString("quorate"))
+                    .set("MySQLHostnameResolveMethod", NodeConfigFile.jsonString("none"))
                     .set(
                             "DiscoverySeeds",
-                            NodeFile.list(servers.servers().stream()
+                            NodeConfigFile.jsonArray(servers.servers().stream()
                                     .map(server -> server.key().toString())
                                     .toList()));
         }
@@ -93,7 +95,7 @@ public final class MonitoredCluster implements AutoCloseable {
         }
         await(
                 primary + " could be replaced by the leader",
-                () -> why(0, primary).at("/primary/isRepaired").asBoolean());
+                () -> whyReport(0, primary).at("/primary/isRepaired").asBoolean());
     }
 
     public SandboxTopology servers() {
@@ -104,18 +106,18 @@ public final class MonitoredCluster implements AutoCloseable {
         return group;
     }
 
-    JsonNode why(int node, SandboxServer server) {
+    JsonNode whyReport(int node, SandboxServer server) {
         return get(node, "clusters/" + server.key() + "/why");
     }
 
     /** Waits for a successful recovery, and returns the messages of its timeline. */
     public List<String> awaitRecovery(SandboxServer failed, SandboxServer survivor) {
         await(failed + " is replaced", () -> {
-            JsonNode recovery = why(0, survivor).path("lastRecovery");
+            JsonNode recovery = whyReport(0, survivor).path("lastRecovery");
             return recovery.at("/failure/instance").asText().equals(failed.key().toString())
                     && recovery.at("/result/isSuccessful").asBoolean();
         });
-        return why(0, survivor).path("steps").findValuesAsText("message");
+        return whyReport(0, survivor).path("steps").findValuesAsText("message");
     }
 
     /** An API v2 document; empty if the node does not answer. */
@@ -131,8 +133,8 @@ public final class MonitoredCluster implements AutoCloseable {
     }
 
     /** Polls slowly, because the requests are expensive. */
-    void await(String what, BooleanSupplier condition) {
-        group.await(what, () -> {
+    void await(String description, BooleanSupplier condition) {
+        group.await(description, () -> {
             LockSupport.parkNanos(Duration.ofMillis(150).toNanos());
             return condition.getAsBoolean();
         });

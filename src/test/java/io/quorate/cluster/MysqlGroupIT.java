@@ -28,13 +28,13 @@ class MysqlGroupIT {
     private static final Network NETWORK = new LoopbackNetwork(SIZE);
     private static final NodeGroup GROUP = NodeGroup.of(
             NETWORK,
-            NodeOptions.classes()
+            NodeOptions.fromClasspath()
                     .with("BackendDB", "\"mysql\"")
                     .with("RaftBackendGoneSeconds", "8")
                     .with("MySQLOrchestratorHost", "\"127.0.0.1\"")
-                    .with("MySQLOrchestratorUser", NodeFile.text(USER))
-                    .with("MySQLOrchestratorPassword", NodeFile.text(PASSWORD)));
-    private static final KeyClient KEYS = new KeyClient(GROUP);
+                    .with("MySQLOrchestratorUser", NodeConfigFile.jsonString(USER))
+                    .with("MySQLOrchestratorPassword", NodeConfigFile.jsonString(PASSWORD)));
+    private static final KeyClient KEY_CLIENT = new KeyClient(GROUP);
     private static final List<StallableLink> LINKS = new ArrayList<>();
     private static SandboxServer server;
 
@@ -51,7 +51,7 @@ class MysqlGroupIT {
             server.execute("CREATE DATABASE " + schema, "GRANT ALL ON " + schema + ".* TO " + USER + "@'%'");
             node.file()
                     .set("MySQLOrchestratorPort", Integer.toString(link.port()))
-                    .set("MySQLOrchestratorDatabase", NodeFile.text(schema));
+                    .set("MySQLOrchestratorDatabase", NodeConfigFile.jsonString(schema));
         }
         GROUP.start();
     }
@@ -71,11 +71,11 @@ class MysqlGroupIT {
     @Tag("long")
     void aKilledLeaderIsReplacedAndRestartsFromItsDatabase() {
         try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(GROUP, "mysql-leader-killed")) {
-            ClusterNode old = GROUP.leader();
-            old.kill();
-            GROUP.leaderAmong(GROUP.others(old));
+            ClusterNode oldLeader = GROUP.leader();
+            oldLeader.kill();
+            GROUP.leaderAmong(GROUP.others(oldLeader));
             checkedWorkload.awaitProgress();
-            old.start();
+            oldLeader.start();
             GROUP.awaitHealthy();
             checkedWorkload.awaitProgress();
             checkedWorkload.verify();
@@ -85,26 +85,26 @@ class MysqlGroupIT {
     @Test
     void killingAllNodesAtOnceLosesNoAcknowledgedWrite() {
         GROUP.awaitHealthy();
-        KEYS.write(GROUP.node(0), "kept", "1");
+        KEY_CLIENT.write(GROUP.node(0), "kept", "1");
         GROUP.nodes().forEach(node -> node.process().destroyForcibly());
         GROUP.nodes().forEach(ClusterNode::awaitExit);
         GROUP.start();
-        GROUP.nodes().forEach(node -> assertThat(KEYS.read(node, "kept")).isEqualTo("1"));
+        GROUP.nodes().forEach(node -> assertThat(KEY_CLIENT.read(node, "kept")).isEqualTo("1"));
     }
 
     @Test
     void aNodeThatCannotWriteToItsDatabaseExitsAndTheOthersKeepServing() {
         try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(GROUP, "mysql-gone")) {
-            ClusterNode old = GROUP.leader();
-            StallableLink link = LINKS.get(old.number());
+            ClusterNode oldLeader = GROUP.leader();
+            StallableLink link = LINKS.get(oldLeader.number());
             link.cut();
-            GROUP.await(old + " exits", () -> !old.isRunning());
-            assertThat(old.process().exitValue()).isEqualTo(1);
-            assertThat(old.logOutput()).contains("The journal in MySQL schema quorate_" + old.number());
-            GROUP.leaderAmong(GROUP.others(old));
+            GROUP.await(oldLeader + " exits", () -> !oldLeader.isRunning());
+            assertThat(oldLeader.process().exitValue()).isEqualTo(1);
+            assertThat(oldLeader.logOutput()).contains("The journal in MySQL schema quorate_" + oldLeader.number());
+            GROUP.leaderAmong(GROUP.others(oldLeader));
             checkedWorkload.awaitProgress();
             link.restore();
-            old.start();
+            oldLeader.start();
             GROUP.awaitHealthy();
             checkedWorkload.awaitProgress();
             checkedWorkload.verify();
@@ -123,30 +123,30 @@ class MysqlGroupIT {
         assertThat(follower.logOutput())
                 .contains("could not be written for 8 s (RaftBackendGoneSeconds)")
                 .contains("The other nodes continue");
-        KEYS.write(GROUP.others(follower).get(0), "without", "1");
+        KEY_CLIENT.write(GROUP.others(follower).get(0), "without", "1");
         link.restore();
         follower.start();
         GROUP.awaitHealthy();
-        assertThat(KEYS.read(follower, "without")).isEqualTo("1");
+        assertThat(KEY_CLIENT.read(follower, "without")).isEqualTo("1");
     }
 
     /** Simulates loading one node's dump into another node's database. */
     @Test
     void aNodeStartedOnAnotherNodesDatabaseIsReadmitted() {
         GROUP.awaitHealthy();
-        KEYS.write(GROUP.node(0), "copied", "1");
+        KEY_CLIENT.write(GROUP.node(0), "copied", "1");
         ClusterNode leader = GROUP.leader();
         ClusterNode original = GROUP.others(leader).get(0);
         ClusterNode clone = GROUP.others(leader).get(1);
         original.kill();
         clone.kill();
-        copy("quorate_" + original.number(), "quorate_" + clone.number());
+        copySchema("quorate_" + original.number(), "quorate_" + clone.number());
         original.start();
         clone.start();
         GROUP.awaitHealthy();
         GROUP.await("the cloned node is a voter", () -> RaftStats.voters(leader) == SIZE);
         assertThat(clone.logOutput()).contains("the journal belongs to node");
-        assertThat(KEYS.read(clone, "copied")).isEqualTo("1");
+        assertThat(KEY_CLIENT.read(clone, "copied")).isEqualTo("1");
     }
 
     /** The node has lost entries that it acknowledged. The marker file in {@code RaftDataDir} reveals this. */
@@ -158,33 +158,33 @@ class MysqlGroupIT {
         String schema = "quorate_" + restored.number();
         restored.kill();
         server.execute("CREATE DATABASE backup");
-        copy(schema, "backup");
+        copySchema(schema, "backup");
         restored.start();
         GROUP.awaitHealthy();
-        KEYS.write(leader, "since", "1");
-        assertThat(KEYS.read(restored, "since")).isEqualTo("1");
+        KEY_CLIENT.write(leader, "since", "1");
+        assertThat(KEY_CLIENT.read(restored, "since")).isEqualTo("1");
         restored.request("POST", "/api/v2/raft/snapshot", "", "");
         GROUP.await("the node has recorded its log index in the marker file", () -> markerIndex(restored) > 0);
 
         restored.kill();
-        copy("backup", schema);
+        copySchema("backup", schema);
         restored.start();
         GROUP.awaitHealthy();
         GROUP.await("the restored node is a voter again", () -> RaftStats.voters(leader) == SIZE);
         assertThat(restored.logOutput()).contains("it was restored from a backup");
-        assertThat(KEYS.read(restored, "since")).isEqualTo("1");
+        assertThat(KEY_CLIENT.read(restored, "since")).isEqualTo("1");
     }
 
     private static long markerIndex(ClusterNode node) {
         try {
-            Path marker = node.data().resolve("raft").resolve("raft-quorate.marker");
+            Path marker = node.dataFolder().resolve("raft").resolve("raft-quorate.marker");
             return Long.parseLong(Files.readAllLines(marker).get(1));
-        } catch (IOException notYet) {
+        } catch (IOException notCreatedYet) {
             return 0;
         }
     }
 
-    private static void copy(String from, String to) {
+    private static void copySchema(String from, String to) {
         List<String> tables = List.of(
                 server.queryOne("SELECT GROUP_CONCAT(table_name) FROM information_schema.tables WHERE table_schema = '"
                                 + from + "'")

@@ -32,18 +32,19 @@ public final class NamespaceNetwork implements Network {
     private final String name = "q" + ProcessHandle.current().pid();
     private final String subnet = subnet();
     private final List<NodeHost> nodeHosts;
-    private final int[] moves = new int[ADDRESS_STEP];
-    private final Set<Integer> withRules = new HashSet<>();
-    private final Thread hook = new Thread(this::remove, "remove-namespaces");
+    private final int[] addressChanges = new int[ADDRESS_STEP];
+    private final Set<Integer> nodesWithRules = new HashSet<>();
+    private final Thread shutdownHook = new Thread(this::remove, "remove-namespaces");
 
     private NamespaceNetwork(int size) {
         this.nodeHosts = IntStream.rangeClosed(1, size)
-                .mapToObj(i -> new NodeHost(inner(i), outer(i), List.of("ip", "netns", "exec", namespace(i))))
+                .mapToObj(i -> new NodeHost(
+                        peerAddressOf(i), clientAddressOf(i), List.of("ip", "netns", "exec", namespace(i))))
                 .toList();
     }
 
     /** Why network namespaces cannot be used on this machine; empty if they can. */
-    public static Optional<String> unavailable() {
+    public static Optional<String> whyUnavailable() {
         String probe = "q" + ProcessHandle.current().pid() + "probe";
         if (!Commands.succeeds("ip", "netns", "add", probe)) {
             return Optional.of("network namespaces are not allowed here (ip netns add fails; root is needed)");
@@ -53,8 +54,8 @@ public final class NamespaceNetwork implements Network {
     }
 
     /** Why the firewall rules and {@link #resetConnections} cannot be used on this machine; empty if they can. */
-    static Optional<String> firewallUnavailable() {
-        return unavailable().or(() -> {
+    static Optional<String> whyFirewallUnavailable() {
+        return whyUnavailable().or(() -> {
             if (!Commands.succeeds("nft", "--version")) {
                 return Optional.of("nftables is not installed");
             }
@@ -67,9 +68,9 @@ public final class NamespaceNetwork implements Network {
 
     /** Creates the network. A process can have only one open at a time. */
     public static NamespaceNetwork open(int size) {
-        removeLeftOvers();
+        removeNamespacesOfDeadProcesses();
         NamespaceNetwork network = new NamespaceNetwork(size);
-        Runtime.getRuntime().addShutdownHook(network.hook);
+        Runtime.getRuntime().addShutdownHook(network.shutdownHook);
         try {
             network.create();
             return network;
@@ -84,11 +85,11 @@ public final class NamespaceNetwork implements Network {
         return "10." + (200 + pid / 125 % 50) + "." + 2 * (pid % 125);
     }
 
-    private String inner(int node) {
-        return subnet + "." + (node + ADDRESS_STEP * (moves[node] % ADDRESSES_PER_NODE));
+    private String peerAddressOf(int node) {
+        return subnet + "." + (node + ADDRESS_STEP * (addressChanges[node] % ADDRESSES_PER_NODE));
     }
 
-    private String outer(int node) {
+    private String clientAddressOf(int node) {
         return subnet + "." + (128 + node);
     }
 
@@ -96,11 +97,11 @@ public final class NamespaceNetwork implements Network {
         return name + "n" + node;
     }
 
-    private String innerPort(int node) {
+    private String peerLink(int node) {
         return name + "i" + node;
     }
 
-    private String outerPort(int node) {
+    private String clientLink(int node) {
         return name + "o" + node;
     }
 
@@ -125,9 +126,9 @@ public final class NamespaceNetwork implements Network {
         Commands.run("ip", "addr", "add", hostAddress() + "/25", "dev", clientsBridge());
         for (int node = 1; node <= nodeHosts.size(); node++) {
             Commands.run("ip", "netns", "add", namespace(node));
-            inside(node, "link", "set", "lo", "up");
-            link(node, innerPort(node), "eth0", inner(node), bridge());
-            link(node, outerPort(node), "eth1", outer(node), clientsBridge());
+            runIpInNamespace(node, "link", "set", "lo", "up");
+            link(node, peerLink(node), "eth0", peerAddressOf(node), bridge());
+            link(node, clientLink(node), "eth1", clientAddressOf(node), clientsBridge());
         }
     }
 
@@ -135,11 +136,11 @@ public final class NamespaceNetwork implements Network {
         Commands.run("ip", "link", "add", port, "type", "veth", "peer", "name", device, "netns", namespace(node));
         Commands.run("ip", "link", "set", port, "master", bridge);
         Commands.run("ip", "link", "set", port, "up");
-        inside(node, "addr", "add", address + "/25", "dev", device);
-        inside(node, "link", "set", device, "up");
+        runIpInNamespace(node, "addr", "add", address + "/25", "dev", device);
+        runIpInNamespace(node, "link", "set", device, "up");
     }
 
-    private void inside(int node, String... command) {
+    private void runIpInNamespace(int node, String... command) {
         List<String> fullCommand = new ArrayList<>(List.of("ip", "-n", namespace(node)));
         fullCommand.addAll(Arrays.asList(command));
         Commands.run(fullCommand.toArray(String[]::new));
@@ -148,17 +149,17 @@ public final class NamespaceNetwork implements Network {
     /** Partitions these nodes from the others. They stay connected to each other. */
     public void split(int... nodes) {
         for (int node : nodes) {
-            Commands.run("ip", "link", "set", innerPort(node + 1), "master", partitionBridge());
+            Commands.run("ip", "link", "set", peerLink(node + 1), "master", partitionBridge());
         }
     }
 
     /** Silently drops the packets from one node to another. The opposite direction keeps working. */
     public void cutOneWay(int from, int to) {
-        inside(
+        runIpInNamespace(
                 from + 1,
                 "neigh",
                 "replace",
-                inner(to + 1),
+                peerAddressOf(to + 1),
                 "lladdr",
                 UNUSED_MAC_ADDRESS,
                 "dev",
@@ -174,7 +175,7 @@ public final class NamespaceNetwork implements Network {
 
     /** The node's current address for its peers; {@link #nodeHosts} keeps the first one. */
     String address(int node) {
-        return inner(node + 1);
+        return peerAddressOf(node + 1);
     }
 
     /**
@@ -182,9 +183,9 @@ public final class NamespaceNetwork implements Network {
      * after this call cannot close its connections, as when a pod's host is lost.
      */
     String changeAddress(int node) {
-        inside(node + 1, "addr", "del", address(node) + "/25", "dev", "eth0");
-        moves[node + 1]++;
-        inside(node + 1, "addr", "add", address(node) + "/25", "dev", "eth0");
+        runIpInNamespace(node + 1, "addr", "del", address(node) + "/25", "dev", "eth0");
+        addressChanges[node + 1]++;
+        runIpInNamespace(node + 1, "addr", "add", address(node) + "/25", "dev", "eth0");
         return address(node);
     }
 
@@ -217,7 +218,7 @@ public final class NamespaceNetwork implements Network {
     }
 
     private void addRule(int node, String hook, String rule) {
-        withRules.add(node);
+        nodesWithRules.add(node);
         execute(
                 node,
                 "nft",
@@ -233,26 +234,26 @@ public final class NamespaceNetwork implements Network {
 
     /** Removes the firewall rules of all nodes. */
     void removeRules() {
-        withRules.forEach(node -> execute(node, "nft", "delete table " + TABLE));
-        withRules.clear();
+        nodesWithRules.forEach(node -> execute(node, "nft", "delete table " + TABLE));
+        nodesWithRules.clear();
     }
 
     /** Undoes all cuts and firewall rules. */
     public void heal() {
         removeRules();
         for (int node = 1; node <= nodeHosts.size(); node++) {
-            Commands.run("ip", "link", "set", innerPort(node), "master", bridge());
-            inside(node, "neigh", "flush", "dev", "eth0", "nud", "permanent");
+            Commands.run("ip", "link", "set", peerLink(node), "master", bridge());
+            runIpInNamespace(node, "neigh", "flush", "dev", "eth0", "nud", "permanent");
         }
     }
 
     /** The bytes that the node has exchanged with its peers, including Ethernet headers. */
-    public long innerBytes(int node) {
+    public long peerBytes(int node) {
         return counter(node, "rx_bytes") + counter(node, "tx_bytes");
     }
 
     private long counter(int node, String name) {
-        return Long.parseLong(Commands.run("cat", "/sys/class/net/" + innerPort(node + 1) + "/statistics/" + name)
+        return Long.parseLong(Commands.run("cat", "/sys/class/net/" + peerLink(node + 1) + "/statistics/" + name)
                 .strip());
     }
 
@@ -275,7 +276,7 @@ public final class NamespaceNetwork implements Network {
     public void close() {
         remove();
         try {
-            Runtime.getRuntime().removeShutdownHook(hook);
+            Runtime.getRuntime().removeShutdownHook(shutdownHook);
         } catch (IllegalStateException shuttingDown) {
             // The shutdown hook runs anyway.
         }
@@ -304,7 +305,7 @@ public final class NamespaceNetwork implements Network {
         }
     }
 
-    private static void removeLeftOvers() {
+    private static void removeNamespacesOfDeadProcesses() {
         for (String line : Commands.run("ip", "netns", "list").split("\n")) {
             if (line.matches("q\\d+n\\d.*")) {
                 String owner = line.substring(0, line.indexOf('n'));

@@ -13,8 +13,8 @@ class NamespaceNetworkIT {
 
     /** An open handle keeps a deleted namespace alive, as the retransmitting socket of a killed node does. */
     @Test
-    void aNetworkOpensWhileTheKernelStillHoldsTheNamespacesOfTheLastOne() throws IOException {
-        NamespaceNetwork.unavailable().ifPresent(Assumptions::abort);
+    void opensWhileTheKernelStillHoldsTheNamespacesOfAClosedNetwork() throws IOException {
+        NamespaceNetwork.whyUnavailable().ifPresent(Assumptions::abort);
         InputStream handle;
         try (NamespaceNetwork first = NamespaceNetwork.open(1)) {
             String namespace = first.nodeHosts().get(0).commandPrefix().get(3);

@@ -47,7 +47,7 @@ public final class NodeClassPath {
             long jarModifiedAt = Files.getLastModifiedTime(JAR).toMillis();
             return classes.filter(Files::isRegularFile)
                     .allMatch(file -> file.toFile().lastModified() <= jarModifiedAt);
-        } catch (IOException none) {
+        } catch (IOException noJar) {
             return false;
         }
     }

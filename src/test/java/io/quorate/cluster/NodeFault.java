@@ -30,7 +30,7 @@ enum NodeFault {
         cluster.peersOf(target.node()).forEach(peer -> cluster.network().reject(peer, target.node()));
     }),
     NEW_ADDRESS(Scope.NODE_NETWORK, (cluster, target) -> cluster.changeAddress(target.node())),
-    MOVE(Scope.PROCESS, (cluster, target) -> cluster.move(target.node())),
+    MOVE(Scope.PROCESS, (cluster, target) -> cluster.restartAtNewAddress(target.node())),
     PAUSE(Scope.PROCESS, (cluster, target) -> cluster.pause(target.node())),
     CLOCK_BACK(Scope.CLOCK, (cluster, target) -> cluster.stepClock(target.node(), Duration.ofHours(-2))),
     CLOCK_FORWARD(Scope.CLOCK, (cluster, target) -> cluster.stepClock(target.node(), Duration.ofHours(26))),

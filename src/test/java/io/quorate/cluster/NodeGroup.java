@@ -30,13 +30,13 @@ public final class NodeGroup implements AutoCloseable {
 
     private final Path folder;
     private final List<ClusterNode> nodes;
-    private final Thread hook = new Thread(this::killAll, "end-nodes");
+    private final Thread shutdownHook = new Thread(this::killAll, "end-nodes");
 
     /** @param folder the nodes' parent folder, which {@link #close} deletes */
     NodeGroup(Path folder, List<ClusterNode> nodes) {
         this.folder = folder;
         this.nodes = List.copyOf(nodes);
-        Runtime.getRuntime().addShutdownHook(hook);
+        Runtime.getRuntime().addShutdownHook(shutdownHook);
     }
 
     /** Configures one node on each host of the network, without starting any. */
@@ -73,19 +73,24 @@ public final class NodeGroup implements AutoCloseable {
             Network network, NodeOptions options, int number, List<String> advertised, Path nodeFolder, Path data) {
         NodeHost nodeHost = network.nodeHosts().get(number);
         Map<String, String> settings = new LinkedHashMap<>();
-        settings.put("BackendDB", NodeFile.text("sqlite"));
-        settings.put("SQLite3DataFile", NodeFile.text(data.resolve("quorate.db").toString()));
+        settings.put("BackendDB", NodeConfigFile.jsonString("sqlite"));
+        settings.put(
+                "SQLite3DataFile",
+                NodeConfigFile.jsonString(data.resolve("quorate.db").toString()));
         String listen = nodeHost.peerAddress().equals(nodeHost.clientAddress()) ? nodeHost.peerAddress() : "";
-        settings.put("ListenAddress", NodeFile.text(listen + ":" + network.httpPort()));
-        settings.put("HTTPAdvertise", NodeFile.text("http://" + nodeHost.peerAddress() + ":" + network.httpPort()));
+        settings.put("ListenAddress", NodeConfigFile.jsonString(listen + ":" + network.httpPort()));
+        settings.put(
+                "HTTPAdvertise",
+                NodeConfigFile.jsonString("http://" + nodeHost.peerAddress() + ":" + network.httpPort()));
         settings.put("RaftEnabled", "true");
-        settings.put("RaftDataDir", NodeFile.text(data.resolve("raft").toString()));
+        settings.put(
+                "RaftDataDir", NodeConfigFile.jsonString(data.resolve("raft").toString()));
         settings.put("DefaultRaftPort", Integer.toString(network.raftPort()));
-        settings.put("RaftBind", NodeFile.text(nodeHost.peerAddress()));
-        settings.put("RaftAdvertise", NodeFile.text(advertised.get(number)));
-        settings.put("RaftNodes", NodeFile.list(advertised));
+        settings.put("RaftBind", NodeConfigFile.jsonString(nodeHost.peerAddress()));
+        settings.put("RaftAdvertise", NodeConfigFile.jsonString(advertised.get(number)));
+        settings.put("RaftNodes", NodeConfigFile.jsonArray(advertised));
         settings.putAll(options.settings());
-        NodeFile file = new NodeFile(nodeFolder.resolve("quorate.conf.json"), settings);
+        NodeConfigFile file = new NodeConfigFile(nodeFolder.resolve("quorate.conf.json"), settings);
         List<String> command = new ArrayList<>(nodeHost.commandPrefix());
         command.addAll(options.program());
         command.addAll(List.of("server", "--config", file.path().toString()));
@@ -152,7 +157,9 @@ public final class NodeGroup implements AutoCloseable {
      * with a term that is several ahead.
      */
     void assertAtMostOneElectionSince(long term) {
-        assertThat(term()).as("current term, compared with the earlier term " + term).isBetween(term, term + 1);
+        assertThat(term())
+                .as("current term, compared with the earlier term " + term)
+                .isBetween(term, term + 1);
     }
 
     public ClusterNode anyFollower() {
@@ -166,11 +173,11 @@ public final class NodeGroup implements AutoCloseable {
 
     /** Waits until one of the given nodes leads and all of them are healthy. */
     void awaitHealthy(List<ClusterNode> subset) {
-        await("one of " + subset + " leads", () -> subset.stream().anyMatch(this::leads));
+        await("one of " + subset + " leads", () -> subset.stream().anyMatch(this::isLeader));
         await(subset + " are healthy", () -> subset.stream().allMatch(this::isHealthy));
     }
 
-    private boolean leads(ClusterNode node) {
+    private boolean isLeader(ClusterNode node) {
         requireRunning(node);
         return node.isLeader();
     }
@@ -188,15 +195,16 @@ public final class NodeGroup implements AutoCloseable {
     }
 
     /** Waits for the condition. A timeout reports the last lines of every node's output. */
-    public void await(String what, BooleanSupplier condition) {
-        await(what, DEFAULT_TIMEOUT, condition);
+    public void await(String description, BooleanSupplier condition) {
+        await(description, DEFAULT_TIMEOUT, condition);
     }
 
-    public void await(String what, Duration timeout, BooleanSupplier condition) {
+    public void await(String description, Duration timeout, BooleanSupplier condition) {
         long deadline = System.nanoTime() + timeout.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
-                throw new AssertionError("timed out after " + timeout.toSeconds() + " s waiting until " + what + "\n" + logTails());
+                throw new AssertionError("timed out after " + timeout.toSeconds() + " s waiting until " + description
+                        + "\n" + logTails());
             }
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
@@ -204,7 +212,7 @@ public final class NodeGroup implements AutoCloseable {
 
     public String logTails() {
         return nodes.stream()
-                .map(node -> "--- " + node + ", " + node.state() + "\n" + lastLines(node.logOutput()))
+                .map(node -> "--- " + node + ", " + node.describeState() + "\n" + lastLines(node.logOutput()))
                 .collect(Collectors.joining("\n"));
     }
 
@@ -223,10 +231,10 @@ public final class NodeGroup implements AutoCloseable {
     @Override
     public void close() {
         killAll();
-        nodes.forEach(node -> Folders.empty(node.data()));
+        nodes.forEach(node -> Folders.empty(node.dataFolder()));
         Folders.delete(folder);
         try {
-            Runtime.getRuntime().removeShutdownHook(hook);
+            Runtime.getRuntime().removeShutdownHook(shutdownHook);
         } catch (IllegalStateException shuttingDown) {
             // The shutdown hook runs anyway.
         }

@@ -20,7 +20,7 @@ final class NodeHealth {
     private static final int TIMEOUT_MILLIS = 10_000;
 
     /** Stepped clocks cause clock_skew, and a busy machine causes probes_late. Neither prevents a failover. */
-    private static final Set<String> TOLERATED = Set.of("clock_skew", "probes_late");
+    private static final Set<String> TOLERATED_PROBLEMS = Set.of("clock_skew", "probes_late");
 
     private NodeHealth() {}
 
@@ -38,7 +38,7 @@ final class NodeHealth {
             return Optional.of("v2/node fails");
         }
         JsonNode problems = status.get().path("problems");
-        if (!TOLERATED.containsAll(problems.findValuesAsText("code"))) {
+        if (!TOLERATED_PROBLEMS.containsAll(problems.findValuesAsText("code"))) {
             return Optional.of("reports " + problems);
         }
         int voters = RaftStats.voters(node);
@@ -58,8 +58,8 @@ final class NodeHealth {
 
     /** The difference between the node's {@code Date} header and the real time; empty if the node does not answer. */
     static Optional<Duration> clockOffset(ClusterNode node) {
-        URI uri = URI.create(
-                "http://" + node.http().getHostString() + ":" + node.http().getPort() + "/api/health");
+        URI uri = URI.create("http://" + node.httpAddress().getHostString() + ":"
+                + node.httpAddress().getPort() + "/api/health");
         try {
             HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
             connection.setConnectTimeout(TIMEOUT_MILLIS);
@@ -69,7 +69,7 @@ final class NodeHealth {
             return date == 0
                     ? Optional.empty()
                     : Optional.of(Duration.between(Instant.now(), Instant.ofEpochMilli(date)));
-        } catch (IOException noAnswer) {
+        } catch (IOException noResponse) {
             return Optional.empty();
         }
     }

@@ -2,7 +2,7 @@ package io.quorate.cluster;
 
 import static io.quorate.cluster.HealthApi.await;
 import static io.quorate.cluster.HealthApi.json;
-import static io.quorate.cluster.HealthApi.nodes;
+import static io.quorate.cluster.HealthApi.nodeReadiness;
 import static io.quorate.cluster.HealthApi.problemCodes;
 import static io.quorate.cluster.HealthApi.status;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 /** A leader that cannot start hooks reports that, and transfers leadership only to a node that can. */
 class NodeHealthIT {
 
-    private static final String CODE = "hooks_cannot_start";
-    private static final NodeOptions OPTIONS = NodeOptions.classes().with("PreFailoverProcesses", "[\"true\"]");
+    private static final String PROBLEM_CODE = "hooks_cannot_start";
+    private static final NodeOptions OPTIONS = NodeOptions.fromClasspath().with("PreFailoverProcesses", "[\"true\"]");
 
     /** Longer than a leader waits before a transfer. */
     private static final Duration OBSERVATION_PERIOD = Duration.ofSeconds(6);
@@ -31,24 +31,24 @@ class NodeHealthIT {
                 NodeGroup group = NodeGroup.of(network, OPTIONS)) {
             installShells(group);
             group.start();
-            ClusterNode first = group.leader();
+            ClusterNode firstLeader = group.leader();
             await(
                     group,
                     "one failure is survivable",
-                    () -> nodes(first).path("survivableFailures").asInt() == 1);
+                    () -> nodeReadiness(firstLeader).path("survivableFailures").asInt() == 1);
 
-            ClusterNode second = breakHooksAndAwaitSuccessor(group, first);
-            assertThat(status(first, "/api/raft-health")).isEqualTo(200);
-            assertThat(json(second, "/api/v2/raft").path("members").findValuesAsText("code"))
-                    .contains(CODE);
+            ClusterNode secondLeader = breakHooksAndAwaitSuccessor(group, firstLeader);
+            assertThat(status(firstLeader, "/api/raft-health")).isEqualTo(200);
+            assertThat(json(secondLeader, "/api/v2/raft").path("members").findValuesAsText("code"))
+                    .contains(PROBLEM_CODE);
 
-            ClusterNode third = group.others(first, second).get(0);
+            ClusterNode third = group.others(firstLeader, secondLeader).get(0);
             third.kill();
             await(
                     group,
                     "no failure is survivable",
-                    () -> nodes(second).path("survivableFailures").asInt(-1) == 0);
-            assertNoTransferUntilANodeIsRepaired(group, second, first);
+                    () -> nodeReadiness(secondLeader).path("survivableFailures").asInt(-1) == 0);
+            assertNoTransferUntilANodeIsRepaired(group, secondLeader, firstLeader);
         }
     }
 
@@ -59,22 +59,23 @@ class NodeHealthIT {
                 NodeGroup group = NodeGroup.of(network, OPTIONS)) {
             installShells(group);
             group.start();
-            ClusterNode first = group.leader();
-            String id = json(first, "/api/v2/raft").path("self").asText();
+            ClusterNode firstLeader = group.leader();
+            String id = json(firstLeader, "/api/v2/raft").path("self").asText();
             await(
                     group,
                     "the leader is preferred",
-                    () -> first.request("POST", "/api/v2/raft/members/" + id + "/priority/100", "", "")
+                    () -> firstLeader
+                            .request("POST", "/api/v2/raft/members/" + id + "/priority/100", "", "")
                             .filter(PlainHttp.Response::isOk)
                             .isPresent());
 
-            breakHooksAndAwaitSuccessor(group, first);
+            breakHooksAndAwaitSuccessor(group, firstLeader);
             long term = group.term();
             TimeUnit.SECONDS.sleep(30);
             group.assertAtMostOneElectionSince(term);
 
-            installShell(first);
-            await(group, "the preferred node leads again", first::isLeader);
+            installShell(firstLeader);
+            await(group, "the preferred node leads again", firstLeader::isLeader);
         }
     }
 
@@ -82,25 +83,26 @@ class NodeHealthIT {
     @Tag("long")
     void aSharedBackendLeaderThatCannotStartHooksTransfersOnlyToAHealthyNode()
             throws IOException, InterruptedException {
-        SandboxServer backend = SharedNodes.durableServer();
+        SandboxServer backend = SharedBackendNodes.startDurableBackend();
         try (Network network = new LoopbackNetwork(2);
-                NodeGroup group = SharedNodes.on(
-                        backend, network, OPTIONS.with("ProcessesShellCommand", NodeFile.text("./sh")))) {
+                NodeGroup group = SharedBackendNodes.configure(
+                        backend, network, OPTIONS.with("ProcessesShellCommand", NodeConfigFile.jsonString("./sh")))) {
             for (ClusterNode node : group.nodes()) {
                 installShell(node);
             }
-            SharedNodes.start(group);
-            ClusterNode first = group.leader();
+            SharedBackendNodes.start(group);
+            ClusterNode firstLeader = group.leader();
             await(
                     group,
                     "one failure is survivable",
-                    () -> nodes(first).path("survivableFailures").asInt() == 1);
+                    () -> nodeReadiness(firstLeader).path("survivableFailures").asInt() == 1);
 
-            ClusterNode second = breakHooksAndAwaitSuccessor(group, first);
-            assertThat(nodes(second).path("survivableFailures").asInt(-1)).isZero();
-            assertThat(json(second, "/api/health").findValuesAsText("AppVersion"))
-                    .noneMatch(text -> text.contains(CODE));
-            assertNoTransferUntilANodeIsRepaired(group, second, first);
+            ClusterNode secondLeader = breakHooksAndAwaitSuccessor(group, firstLeader);
+            assertThat(nodeReadiness(secondLeader).path("survivableFailures").asInt(-1))
+                    .isZero();
+            assertThat(json(secondLeader, "/api/health").findValuesAsText("AppVersion"))
+                    .noneMatch(text -> text.contains(PROBLEM_CODE));
+            assertNoTransferUntilANodeIsRepaired(group, secondLeader, firstLeader);
         } finally {
             backend.stop();
         }
@@ -110,14 +112,17 @@ class NodeHealthIT {
         removeShell(group, leader);
         assertThat(status(leader, "/api/health")).isEqualTo(200);
         assertThat(json(leader, "/api/health").at("/Details/Problems").findValuesAsText("Code"))
-                .contains(CODE);
+                .contains(PROBLEM_CODE);
         assertThat(leader.get("/metrics").orElseThrow().body())
-                .containsPattern("quorate_node_problem\\{code=\"" + CODE + "\",?} 1");
+                .containsPattern("quorate_node_problem\\{code=\"" + PROBLEM_CODE + "\",?} 1");
         ClusterNode successor = group.leaderAmong(group.others(leader));
         await(
                 group,
                 "the new leader reports the old leader's hook problem",
-                () -> nodes(successor).path("unable").findValuesAsText("code").contains(CODE));
+                () -> nodeReadiness(successor)
+                        .path("unable")
+                        .findValuesAsText("code")
+                        .contains(PROBLEM_CODE));
         return successor;
     }
 
@@ -126,16 +131,19 @@ class NodeHealthIT {
         removeShell(group, leader);
         TimeUnit.SECONDS.sleep(OBSERVATION_PERIOD.toSeconds());
         assertThat(leader.logOutput()).doesNotContain("Transferring leadership");
-        assertThat(nodes(leader).path("canFailOver").asBoolean(true)).isFalse();
+        assertThat(nodeReadiness(leader).path("canFailOver").asBoolean(true)).isFalse();
 
         installShell(unhealthy);
         await(group, "the repaired node leads", unhealthy::isLeader);
-        assertThat(problemCodes(unhealthy)).doesNotContain(CODE);
+        assertThat(problemCodes(unhealthy)).doesNotContain(PROBLEM_CODE);
     }
 
     private static void installShells(NodeGroup group) throws IOException {
         for (ClusterNode node : group.nodes()) {
-            node.file().set("ProcessesShellCommand", NodeFile.text(shell(node).toString()));
+            node.file()
+                    .set(
+                            "ProcessesShellCommand",
+                            NodeConfigFile.jsonString(shell(node).toString()));
             installShell(node);
         }
     }
@@ -153,6 +161,9 @@ class NodeHealthIT {
     private static void removeShell(NodeGroup group, ClusterNode node) throws IOException {
         Files.delete(shell(node));
         node.get("/api/reload-configuration");
-        await(group, node + " reports hooks_cannot_start", () -> problemCodes(node).contains(CODE));
+        await(
+                group,
+                node + " reports hooks_cannot_start",
+                () -> problemCodes(node).contains(PROBLEM_CODE));
     }
 }

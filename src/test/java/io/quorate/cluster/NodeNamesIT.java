@@ -27,7 +27,9 @@ class NodeNamesIT {
         for (int i = 0; i < NAMES.size(); i++) {
             hosts.set(NAMES.get(i), network.nodeHosts().get(i).peerAddress());
         }
-        NodeOptions options = NodeOptions.classes().withJvm(hosts.jvmOption()).with("RaftAdvertise", NodeFile.text(""));
+        NodeOptions options = NodeOptions.fromClasspath()
+                .withJvmOption(hosts.jvmOption())
+                .with("RaftAdvertise", NodeConfigFile.jsonString(""));
         group = NodeGroup.of(network, options, NAMES, Map.of());
     }
 
@@ -48,30 +50,31 @@ class NodeNamesIT {
     }
 
     @Test
-    void anotherNameOfTheNodeIsRefusedBeforeAnythingIsStored() {
+    void refusesARaftBindNameThatDiffersFromRaftNodesBeforeStoringAnything() {
         ClusterNode node = group.node(0);
         hosts.set("node1", network.nodeHosts().get(0).peerAddress());
-        node.file().set("RaftBind", NodeFile.text("node1"));
+        node.file().set("RaftBind", NodeConfigFile.jsonString("node1"));
 
         node.start();
 
         assertThat(node.awaitExit()).isEqualTo(1);
         assertThat(node.logOutput()).contains("\"" + NAMES.get(0) + ":" + network.raftPort() + "\"");
-        assertThat(node.data()).isEmptyDirectory();
+        assertThat(node.dataFolder()).isEmptyDirectory();
     }
 
     @Test
     @Tag("long")
-    void aNodeNamesThePeerThatSpellsItsAddressDifferently() {
-        ClusterNode named = group.node(0);
-        named.file().set("RaftAdvertise", NodeFile.text(NAMES.get(0)));
-        named.start();
+    void logsAPeerWhoseAdvertisedAddressDiffersFromRaftNodes() {
+        ClusterNode advertisingNode = group.node(0);
+        advertisingNode.file().set("RaftAdvertise", NodeConfigFile.jsonString(NAMES.get(0)));
+        advertisingNode.start();
         group.node(1).start();
 
         String peer = network.nodeHosts().get(1).peerAddress() + ":" + network.raftPort();
         group.await(
-                named + " explains the mismatch",
-                () -> named.logOutput()
+                advertisingNode + " explains the mismatch",
+                () -> advertisingNode
+                        .logOutput()
                         .lines()
                         .anyMatch(line -> line.contains(peer) && line.contains("RaftAdvertise")));
     }

@@ -20,14 +20,14 @@ public record NodeOptions(List<String> program, Map<String, String> settings) {
     }
 
     /** Runs the classes under test on the tests' JDK, with a small heap and options for a fast start. */
-    public static NodeOptions classes() {
-        List<String> program = new ArrayList<>(java());
+    public static NodeOptions fromClasspath() {
+        List<String> program = new ArrayList<>(javaCommand());
         program.add("io.quorate.app.Main");
         return new NodeOptions(program, Map.of());
     }
 
     /** The {@code java} command with its options and class path, without a main class. */
-    public static List<String> java() {
+    public static List<String> javaCommand() {
         List<String> java = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xms32m",
@@ -41,20 +41,20 @@ public record NodeOptions(List<String> program, Map<String, String> settings) {
     }
 
     /** Runs {@code bin/quorate} of the given installation. */
-    public static NodeOptions script(Path home) {
+    public static NodeOptions fromInstallation(Path home) {
         return new NodeOptions(List.of(home.resolve("bin/quorate").toString()), Map.of());
     }
 
     /** Adds a JVM option. Works only with {@link #fromClasspath()}. */
-    NodeOptions withJvm(String option) {
-        List<String> more = new ArrayList<>(program);
-        more.add(1, option);
-        return new NodeOptions(more, settings);
+    NodeOptions withJvmOption(String option) {
+        List<String> newProgram = new ArrayList<>(program);
+        newProgram.add(1, option);
+        return new NodeOptions(newProgram, settings);
     }
 
     public NodeOptions with(String setting, String json) {
-        Map<String, String> more = new LinkedHashMap<>(settings);
-        more.put(setting, json);
-        return new NodeOptions(program, more);
+        Map<String, String> newSettings = new LinkedHashMap<>(settings);
+        newSettings.put(setting, json);
+        return new NodeOptions(program, newSettings);
     }
 }

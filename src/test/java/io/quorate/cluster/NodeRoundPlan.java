@@ -43,7 +43,7 @@ record NodeRoundPlan(int size, List<Injection> faults, Duration length, boolean 
     }
 
     /** Depends only on the seed and the round's number, which counts from 1. */
-    static NodeRoundPlan draw(long seed, int number) {
+    static NodeRoundPlan generate(long seed, int number) {
         SplittableRandom random = new SplittableRandom(new SplittableRandom(seed).nextLong() + number);
         int size = (number - 1) % ROUNDS_PER_BLOCK < THREE_NODE_ROUNDS_PER_BLOCK ? 3 : 5;
         Duration length = random.nextInt(15) == 0 ? LONG_FAULT_DURATION : Duration.ofSeconds(random.nextInt(3, 10));

@@ -13,28 +13,30 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class NodeRoundPlanTest {
 
-    private static List<NodeRoundPlan> draw(long seed) {
+    private static List<NodeRoundPlan> generatePlans(long seed) {
         return IntStream.rangeClosed(1, 2_000)
-                .mapToObj(number -> NodeRoundPlan.draw(seed, number))
+                .mapToObj(number -> NodeRoundPlan.generate(seed, number))
                 .toList();
     }
 
     @Test
     void aRoundIsReplayedFromItsSeedOrItsScript() {
-        List<NodeRoundPlan> plans = draw(TestSeed.get());
-        assertThat(draw(TestSeed.get())).isEqualTo(plans).isNotEqualTo(draw(TestSeed.get() + 1));
+        List<NodeRoundPlan> plans = generatePlans(TestSeed.get());
+        assertThat(generatePlans(TestSeed.get())).isEqualTo(plans).isNotEqualTo(generatePlans(TestSeed.get() + 1));
         assertThat(plans).allMatch(plan -> NodeRoundPlan.parse(plan.toString()).equals(plan));
     }
 
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
     void everyFaultHitsLeadersAndFollowers(int size) {
-        List<Injection> drawn = draw(TestSeed.get()).stream()
+        List<Injection> injections = generatePlans(TestSeed.get()).stream()
                 .filter(plan -> plan.size() == size)
                 .flatMap(plan -> plan.faults().stream())
                 .toList();
         for (NodeFault fault : NodeFault.values()) {
-            assertThat(drawn).contains(new Injection(fault, 0)).anyMatch(one -> one.fault() == fault && one.role() > 0);
+            assertThat(injections)
+                    .contains(new Injection(fault, 0))
+                    .anyMatch(injection -> injection.fault() == fault && injection.role() > 0);
         }
     }
 

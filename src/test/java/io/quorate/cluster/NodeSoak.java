@@ -36,7 +36,7 @@ public final class NodeSoak {
         List<NodeRoundPlan> plans() {
             return IntStream.range(0, count)
                     .mapToObj(i -> scripts.isEmpty()
-                            ? NodeRoundPlan.draw(seed, first + i)
+                            ? NodeRoundPlan.generate(seed, first + i)
                             : NodeRoundPlan.parse(scripts.get(i % scripts.size())))
                     .toList();
         }
@@ -58,9 +58,9 @@ public final class NodeSoak {
      * @param onFailed receives the report of each failed round if the soak keeps going
      * @throws AssertionError unless every round passed
      */
-    public static void play(Sandbox sandbox, SoakOptions options, Consumer<Round> passed, Consumer<String> failed) {
+    public static void run(Sandbox sandbox, SoakOptions options, Consumer<Round> onPassed, Consumer<String> onFailed) {
         List<NodeRoundPlan> plans = options.plans();
-        NodeSoakCluster.unavailable().ifPresent(reason -> {
+        NodeSoakCluster.whyUnavailable().ifPresent(reason -> {
             throw new AssertionError("The node soak cannot run: " + reason);
         });
         List<Integer> failures = new ArrayList<>();
@@ -73,7 +73,7 @@ public final class NodeSoak {
                     int number = options.first() + next;
                     NodeSoakRound round = new NodeSoakRound(cluster, plans.get(next), options.limit());
                     try {
-                        passed.accept(round.play(number));
+                        onPassed.accept(round.run(number));
                     } catch (AssertionError | RuntimeException e) {
                         String report = "FAILED round %d of seed %d, %s: %s%n%s%n%s%n%s"
                                 .formatted(
@@ -83,11 +83,11 @@ public final class NodeSoak {
                                         e,
                                         String.join("\n", round.timeline()),
                                         cluster.group().logTails(),
-                                        saveEvidence(cluster, options.seed(), number));
+                                        saveDiagnostics(cluster, options.seed(), number));
                         if (!options.keepsGoing()) {
                             throw new AssertionError(report, e);
                         }
-                        failed.accept(report);
+                        onFailed.accept(report);
                         failures.add(number);
                         isUsable = false;
                     }
@@ -100,7 +100,7 @@ public final class NodeSoak {
     }
 
     /** Saves full logs, thread dumps and each node's status. Returns a message that names the folder. */
-    private static String saveEvidence(NodeSoakCluster cluster, long seed, int number) {
+    private static String saveDiagnostics(NodeSoakCluster cluster, long seed, int number) {
         Path folder = Path.of(System.getProperty("quorate.home", "."), "target", "node-soak", seed + "-" + number);
         List<String> routes = List.of(
                 "node",

@@ -36,15 +36,15 @@ final class NodeSoakCluster implements AutoCloseable {
     private final Deque<Runnable> cleanUps = new ArrayDeque<>();
     private final List<SmallDisk> disks = new ArrayList<>();
     private final List<FakeClock> clocks = new ArrayList<>();
-    private final Set<Integer> paused = new HashSet<>();
-    private final Set<Integer> beingReset = new HashSet<>();
+    private final Set<Integer> pausedNodes = new HashSet<>();
+    private final Set<Integer> nodesToReset = new HashSet<>();
     private final Map<Integer, Integer> logLengthAtStart = new HashMap<>();
     private final Path folder;
     private final NamespaceNetwork network;
     private final HostsFile hosts;
     private final NodeSoakServers servers;
     private final NodeGroup group;
-    private final KeyWriters keys;
+    private final KeyWriters keyWriters;
 
     /** Returns while the nodes are starting. */
     NodeSoakCluster(Sandbox sandbox, int size) {
@@ -61,8 +61,8 @@ final class NodeSoakCluster implements AutoCloseable {
             cleanUps.push(group::close);
             cleanUps.push(() -> disks.forEach(SmallDisk::thaw));
             group.nodes().forEach(this::start);
-            keys = new KeyWriters(group);
-            cleanUps.push(keys::close);
+            keyWriters = new KeyWriters(group);
+            cleanUps.push(keyWriters::close);
         } catch (RuntimeException e) {
             close();
             throw e;
@@ -70,10 +70,10 @@ final class NodeSoakCluster implements AutoCloseable {
     }
 
     /** Why the soak cannot run on this machine; empty if it can. */
-    static Optional<String> unavailable() {
-        return NamespaceNetwork.firewallUnavailable()
-                .or(SmallDisk::freezingUnavailable)
-                .or(FakeClock::unavailable);
+    static Optional<String> whyUnavailable() {
+        return NamespaceNetwork.whyFirewallUnavailable()
+                .or(SmallDisk::whyFreezingUnavailable)
+                .or(FakeClock::whyUnavailable);
     }
 
     private static Path temporaryFolder() {
@@ -84,12 +84,12 @@ final class NodeSoakCluster implements AutoCloseable {
         }
     }
 
-    private static String name(int node) {
+    private static String hostName(int node) {
         return "node" + node + ".quorate.test";
     }
 
     private void addHost(int node) {
-        hosts.set(name(node), network.address(node));
+        hosts.set(hostName(node), network.address(node));
         SmallDisk disk = SmallDisk.mountFreezable(DISK_MEGABYTES);
         disks.add(disk);
         cleanUps.push(disk::close);
@@ -99,20 +99,20 @@ final class NodeSoakCluster implements AutoCloseable {
     }
 
     private NodeGroup configureNodes(int size) {
-        NodeOptions options = NodeOptions.classes()
-                .withJvm(hosts.jvmOption())
-                .with("RaftBind", NodeFile.text("0.0.0.0"))
+        NodeOptions options = NodeOptions.fromClasspath()
+                .withJvmOption(hosts.jvmOption())
+                .with("RaftBind", NodeConfigFile.jsonString("0.0.0.0"))
                 .with("RaftSnapshotEntries", "500")
                 .with("RaftKeepEntries", "100")
-                .with("FailureAgreement", NodeFile.text("quorum"))
-                .with("MySQLTopologyUser", NodeFile.text("quorate"))
-                .with("MySQLTopologyPassword", NodeFile.text("quorate"))
-                .with("MySQLHostnameResolveMethod", NodeFile.text("none"))
-                .with("RecoverMasterClusterFilters", NodeFile.list(List.of("*")))
-                .with("PreFailoverProcesses", NodeFile.list(List.of("true")))
+                .with("FailureAgreement", NodeConfigFile.jsonString("quorum"))
+                .with("MySQLTopologyUser", NodeConfigFile.jsonString("quorate"))
+                .with("MySQLTopologyPassword", NodeConfigFile.jsonString("quorate"))
+                .with("MySQLHostnameResolveMethod", NodeConfigFile.jsonString("none"))
+                .with("RecoverMasterClusterFilters", NodeConfigFile.jsonArray(List.of("*")))
+                .with("PreFailoverProcesses", NodeConfigFile.jsonArray(List.of("true")))
                 .with(
                         "DiscoverySeeds",
-                        NodeFile.list(servers.all().stream()
+                        NodeConfigFile.jsonArray(servers.all().stream()
                                 .map(server -> server.key().toString())
                                 .toList()));
         Map<Integer, Path> data = new HashMap<>();
@@ -120,25 +120,27 @@ final class NodeSoakCluster implements AutoCloseable {
         for (int node = 0; node < size; node++) {
             data.put(node, disks.get(node).folder().resolve("data"));
             NodeHost nodeHost = network.nodeHosts().get(node);
-            List<String> prefix = Stream.concat(nodeHost.commandPrefix().stream(), clocks.get(node).prefix().stream())
+            List<String> prefix = Stream.concat(
+                            nodeHost.commandPrefix().stream(), clocks.get(node).commandPrefix().stream())
                     .toList();
             nodeHosts.add(new NodeHost(nodeHost.peerAddress(), nodeHost.clientAddress(), prefix));
         }
         NodeGroup nodes = NodeGroup.of(
-                new Hosts(nodeHosts, network.httpPort(), network.raftPort()),
-                size == 3 ? options : options.with("ProbeAssignment", NodeFile.text("shared")),
-                IntStream.range(0, size).mapToObj(NodeSoakCluster::name).toList(),
+                new PrefixedNetwork(nodeHosts, network.httpPort(), network.raftPort()),
+                size == 3 ? options : options.with("ProbeAssignment", NodeConfigFile.jsonString("shared")),
+                IntStream.range(0, size).mapToObj(NodeSoakCluster::hostName).toList(),
                 data);
         nodes.nodes()
                 .forEach(node -> node.file()
                         .set(
                                 "HTTPAdvertise",
-                                NodeFile.text("http://" + name(node.number()) + ":" + network.httpPort())));
+                                NodeConfigFile.jsonString(
+                                        "http://" + hostName(node.number()) + ":" + network.httpPort())));
         return nodes;
     }
 
     /** The namespaces, with each node's clock added to its command prefix. */
-    private record Hosts(List<NodeHost> nodeHosts, int httpPort, int raftPort) implements Network {
+    private record PrefixedNetwork(List<NodeHost> nodeHosts, int httpPort, int raftPort) implements Network {
         @Override
         public void close() {}
     }
@@ -155,8 +157,8 @@ final class NodeSoakCluster implements AutoCloseable {
         return group;
     }
 
-    KeyWriters keys() {
-        return keys;
+    KeyWriters keyWriters() {
+        return keyWriters;
     }
 
     List<Integer> peersOf(Integer... excluded) {
@@ -179,7 +181,7 @@ final class NodeSoakCluster implements AutoCloseable {
                 .lines()
                 .filter(line -> line.startsWith(EXIT_MESSAGE_PREFIX))
                 .reduce((earlier, later) -> later)
-                .orElseThrow(() -> new AssertionError(node + " " + node.state() + " and printed no reason"));
+                .orElseThrow(() -> new AssertionError(node + " " + node.describeState() + " and printed no reason"));
     }
 
     /** Fails if the node has already exited without printing a reason. */
@@ -199,27 +201,27 @@ final class NodeSoakCluster implements AutoCloseable {
     }
 
     void keepResetting(int node) {
-        beingReset.add(node);
+        nodesToReset.add(node);
     }
 
     /** Aborts the connections of the nodes given to {@link #keepResetting}; returns how many. */
     long resetConnections() {
-        return beingReset.stream().mapToLong(network::resetConnections).sum();
+        return nodesToReset.stream().mapToLong(network::resetConnections).sum();
     }
 
     void changeAddress(int node) {
-        hosts.set(name(node), network.changeAddress(node));
+        hosts.set(hostName(node), network.changeAddress(node));
     }
 
-    void move(int node) {
+    void restartAtNewAddress(int node) {
         String address = network.changeAddress(node);
-        restart(node, () -> hosts.set(name(node), address));
+        restart(node, () -> hosts.set(hostName(node), address));
     }
 
     void pause(int node) {
         if (group.node(node).isRunning()) {
             group.node(node).pause();
-            paused.add(node);
+            pausedNodes.add(node);
         }
     }
 
@@ -238,7 +240,7 @@ final class NodeSoakCluster implements AutoCloseable {
 
     void fillDisk(int node) {
         disks.get(node).fill();
-        keys.setPadding(PADDING_BYTES);
+        keyWriters.setPadding(PADDING_BYTES);
     }
 
     void freezeDisk(int node) {
@@ -254,7 +256,7 @@ final class NodeSoakCluster implements AutoCloseable {
         Folders.delete(snapshot(node));
         disks.get(node).freeze();
         try {
-            copy(group.node(node).data(), snapshot(node));
+            copy(group.node(node).dataFolder(), snapshot(node));
         } finally {
             disks.get(node).thaw();
         }
@@ -263,7 +265,7 @@ final class NodeSoakCluster implements AutoCloseable {
     void restoreSnapshot(int node) {
         restart(node, () -> {
             group.node(node).wipe();
-            copy(snapshot(node), group.node(node).data());
+            copy(snapshot(node), group.node(node).dataFolder());
         });
     }
 
@@ -277,13 +279,13 @@ final class NodeSoakCluster implements AutoCloseable {
 
     /** Addresses and clocks stay as they are. */
     void endFaults() {
-        keys.setPadding(0);
-        beingReset.clear();
+        keyWriters.setPadding(0);
+        nodesToReset.clear();
         network.removeRules();
         disks.forEach(SmallDisk::thaw);
         disks.forEach(SmallDisk::free);
-        paused.forEach(node -> group.node(node).resume());
-        paused.clear();
+        pausedNodes.forEach(node -> group.node(node).resume());
+        pausedNodes.clear();
     }
 
     @Override

@@ -19,22 +19,22 @@ class NodeSoakIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
     @BeforeAll
-    static void requireFaults() {
-        NodeSoakCluster.unavailable().ifPresent(Assumptions::abort);
+    static void requireFaultInjection() {
+        NodeSoakCluster.whyUnavailable().ifPresent(Assumptions::abort);
     }
 
     @Test
-    void threeNodesHealAndFailOver() {
-        play(
+    void threeNodesRecoverFromFaultsAndThenFailOver() {
+        runRounds(
                 "3+MOVE@1+CLOCK_BACK@0",
                 "3+ROLLBACK@1+CLOCK_FORWARD@0",
                 "3+HUNG_DISK@0+ONE_WAY_IN@1+KILL_LEADER",
                 "3+FULL_DISK@1+RESETS@0");
     }
 
-    private static void play(String... scripts) {
+    private static void runRounds(String... scripts) {
         List<Round> rounds = new ArrayList<>();
-        NodeSoak.play(
+        NodeSoak.run(
                 TestServers.sandbox(NodeSoakServers.DISTRIBUTION),
                 new SoakOptions(1, 1, scripts.length, LIMIT, false, List.of(scripts)),
                 round -> {

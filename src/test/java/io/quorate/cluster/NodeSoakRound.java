@@ -50,11 +50,11 @@ final class NodeSoakRound {
         this.limit = limit;
     }
 
-    NodeSoak.Round play(int number) {
+    NodeSoak.Round run(int number) {
         long start = System.nanoTime();
-        try (LeaderCheckPoller leaders = new LeaderCheckPoller(group, LEADER_CHECK_INTERVAL)) {
+        try (LeaderCheckPoller leaderPoller = new LeaderCheckPoller(group, LEADER_CHECK_INTERVAL)) {
             awaitReady();
-            long lastRecovery = recoveriesAfter(0).stream()
+            long lastRecoveryId = recoveriesAfter(0).stream()
                     .mapToLong(recovery -> recovery.path("id").asLong())
                     .max()
                     .orElse(0);
@@ -64,11 +64,11 @@ final class NodeSoakRound {
                     .toList();
             applyFaults(roles);
             Duration healing = awaitHealthy(limit);
-            assertNoDataLossOrFailover(lastRecovery);
+            assertNoDataLossOrFailover(lastRecoveryId);
             SandboxServer failed = servers.primary();
-            Duration failover = killAndAwaitFailover(roles, lastRecovery);
+            Duration failover = killAndAwaitFailover(roles, lastRecoveryId);
             repair(failed);
-            leaders.assertNeverTwoLeaders();
+            leaderPoller.assertNeverTwoLeaders();
             return new NodeSoak.Round(number, plan.toString(), healing, failover, since(start), exits);
         }
     }
@@ -101,28 +101,31 @@ final class NodeSoakRound {
             NodeFault.Target target = new NodeFault.Target(
                     roles.get(injection.role()).number(),
                     roles.get(plan.partnerOf(injection.role())).number());
-            note(injection + " on node " + target.node());
+            addToTimeline(injection + " on node " + target.node());
             injection.fault().begin(cluster, target);
         }
         resets += continueFaults(plan.length().dividedBy(plan.faults().size() > 1 ? 2 : 1));
         cluster.endFaults();
-        note("the faults ended" + (resets == 0 ? "" : ", after " + resets + " resets"));
+        addToTimeline("the faults ended" + (resets == 0 ? "" : ", after " + resets + " resets"));
     }
 
     private void takeSnapshot(ClusterNode node) {
-        note("snapshot of " + node);
+        addToTimeline("snapshot of " + node);
         cluster.takeSnapshot(node.number());
-        int wanted = cluster.keys().count() + WRITES_ROLLED_BACK;
-        await("more writes are acknowledged after the snapshot", SETUP_TIMEOUT, () -> cluster.keys().count() >= wanted);
+        int targetCount = cluster.keyWriters().acknowledgedCount() + WRITES_ROLLED_BACK;
+        await(
+                "more writes are acknowledged after the snapshot",
+                SETUP_TIMEOUT,
+                () -> cluster.keyWriters().acknowledgedCount() >= targetCount);
     }
 
     /** Returns the number of connections that were reset. */
     private long continueFaults(Duration length) {
         long resets = 0;
         long end = System.nanoTime() + length.toNanos();
-        for (long left = length.toNanos(); left > 0; left = end - System.nanoTime()) {
+        for (long remainingNanos = length.toNanos(); remainingNanos > 0; remainingNanos = end - System.nanoTime()) {
             resets += cluster.resetConnections();
-            LockSupport.parkNanos(Math.min(left, RESET_INTERVAL.toNanos()));
+            LockSupport.parkNanos(Math.min(remainingNanos, RESET_INTERVAL.toNanos()));
         }
         return resets;
     }
@@ -138,7 +141,7 @@ final class NodeSoakRound {
             for (ClusterNode node : group.nodes()) {
                 if (!node.isRunning()) {
                     String exit = "node " + node.number() + " exited: " + cluster.exitReason(node);
-                    note(exit);
+                    addToTimeline(exit);
                     exits.add(exit);
                     assertThat(restarted.add(node))
                             .as("first exit of %s since the faults ended", node)
@@ -153,7 +156,7 @@ final class NodeSoakRound {
                         + problem.map(text -> ": " + text).orElse(""));
             }
             if (problem.isEmpty()) {
-                note("every node is healthy");
+                addToTimeline("every node is healthy");
                 return since(start);
             }
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
@@ -162,18 +165,19 @@ final class NodeSoakRound {
 
     private Optional<String> firstProblem(long start) {
         return group.nodes().stream()
-                .filter(node -> !cluster.keys().isServedBy(node, start))
+                .filter(node -> !cluster.keyWriters().hasAcknowledgedWriteSince(node, start))
                 .map(node -> node + " acknowledges no write")
                 .findFirst()
                 .or(() -> group.nodes().stream()
-                        .flatMap(node -> NodeHealth.problem(node, plan.size()).map(why -> node + " " + why).stream())
+                        .flatMap(node ->
+                                NodeHealth.problem(node, plan.size()).map(reason -> node + " " + reason).stream())
                         .findFirst());
     }
 
-    private void assertNoDataLossOrFailover(long lastRecovery) {
+    private void assertNoDataLossOrFailover(long lastRecoveryId) {
         long now = System.nanoTime();
         assertNoKeyLost();
-        assertThat(recoveriesAfter(lastRecovery))
+        assertThat(recoveriesAfter(lastRecoveryId))
                 .as("recoveries of healthy servers")
                 .isEmpty();
         servers.assertOnePrimary();
@@ -185,7 +189,8 @@ final class NodeSoakRound {
                         "the clock of " + node + " is off by " + offset,
                         limit,
                         () -> NodeHealth.clockOffset(node)
-                                .filter(seen -> seen.minus(offset).toMinutes() == 0)
+                                .filter(observedOffset ->
+                                        observedOffset.minus(offset).toMinutes() == 0)
                                 .isPresent());
             }
         }
@@ -194,7 +199,7 @@ final class NodeSoakRound {
     private void assertNoKeyLost() {
         for (ClusterNode node : group.nodes()) {
             await(node + " answers a linearizable read", limit, () -> {
-                Optional<List<String>> missing = cluster.keys().missingOn(node);
+                Optional<List<String>> missing = cluster.keyWriters().missingOn(node);
                 missing.ifPresent(keys -> assertThat(keys)
                         .as("acknowledged keys that %s lacks", node)
                         .isEmpty());
@@ -203,7 +208,7 @@ final class NodeSoakRound {
         }
     }
 
-    private Duration killAndAwaitFailover(List<ClusterNode> roles, long lastRecovery) {
+    private Duration killAndAwaitFailover(List<ClusterNode> roles, long lastRecoveryId) {
         List<ClusterNode> victims = Stream.concat(
                         plan.killsLeader() ? Stream.of(group.leader()) : Stream.empty(),
                         plan.rolesInKillingOrder().stream().map(roles::get))
@@ -211,26 +216,26 @@ final class NodeSoakRound {
                 .limit(plan.minority())
                 .toList();
         SandboxServer failed = servers.primary();
-        note("killing " + victims + " and the primary " + failed.key());
+        addToTimeline("killing " + victims + " and the primary " + failed.key());
         victims.forEach(ClusterNode::kill);
         long start = System.nanoTime();
         failed.kill();
         await("a replica accepts writes", limit, servers::adoptSuccessor);
         Duration failover = since(start);
         String successor = servers.primary().key().toString();
-        note(successor + " accepts writes");
+        addToTimeline(successor + " accepts writes");
         await(
                 "a successful recovery is recorded",
                 limit,
-                () -> recoveriesAfter(lastRecovery).stream()
+                () -> recoveriesAfter(lastRecoveryId).stream()
                         .anyMatch(recovery -> recovery.path("isSuccessful").asBoolean()
                                 && recovery.path("failed")
                                         .asText()
                                         .equals(failed.key().toString())
                                 && recovery.path("successor").asText().equals(successor)));
-        await("the other replica replicates from " + successor, limit, servers::doRunningReplicasFollow);
+        await("the other replica replicates from " + successor, limit, servers::doRunningReplicasReplicateFromPrimary);
         servers.assertNoRowLost();
-        note("restarting the killed nodes and server");
+        addToTimeline("restarting the killed nodes and server");
         victims.forEach(cluster::start);
         return failover;
     }
@@ -241,7 +246,7 @@ final class NodeSoakRound {
         assertNoKeyLost();
         cluster.resetClocks();
         servers.rebuild(failed);
-        note("rebuilt " + failed.key());
+        addToTimeline("rebuilt " + failed.key());
         command("ack-all-recoveries?comment=repaired");
         command("end-downtime/" + path(failed));
         servers.all().forEach(server -> command("refresh/" + path(server)));
@@ -268,36 +273,36 @@ final class NodeSoakRound {
     }
 
     private JsonNode readFromLeader(String path) {
-        List<JsonNode> answers = new ArrayList<>();
+        List<JsonNode> responses = new ArrayList<>();
         await("the leader answers " + path, SETUP_TIMEOUT, () -> {
             group.currentLeader()
                     .flatMap(leader -> NodeHealth.read(leader, path))
-                    .ifPresent(answers::add);
-            return !answers.isEmpty();
+                    .ifPresent(responses::add);
+            return !responses.isEmpty();
         });
-        return answers.get(0);
+        return responses.get(0);
     }
 
-    private static void await(String what, Duration timeout, BooleanSupplier condition) {
-        awaitNoProblem(what, timeout, () -> condition.getAsBoolean() ? Optional.empty() : Optional.of("no"));
+    private static void await(String description, Duration timeout, BooleanSupplier condition) {
+        awaitNoProblem(description, timeout, () -> condition.getAsBoolean() ? Optional.empty() : Optional.of("no"));
     }
 
-    private static void awaitNoProblem(String what, Duration timeout, Supplier<Optional<String>> check) {
+    private static void awaitNoProblem(String description, Duration timeout, Supplier<Optional<String>> check) {
         long start = System.nanoTime();
         for (Optional<String> problem = check.get(); problem.isPresent(); problem = check.get()) {
             if (since(start).compareTo(timeout) > 0) {
                 throw new AssertionError("timed out after %d s waiting until %s; last result: %s"
-                        .formatted(timeout.toSeconds(), what, problem.get()));
+                        .formatted(timeout.toSeconds(), description, problem.get()));
             }
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
     }
 
-    private static Duration since(long moment) {
-        return Duration.ofNanos(System.nanoTime() - moment);
+    private static Duration since(long startNanos) {
+        return Duration.ofNanos(System.nanoTime() - startNanos);
     }
 
-    private void note(String event) {
+    private void addToTimeline(String event) {
         timeline.add(LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.MILLIS) + " " + event);
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.client.ClientTls;
-import io.quorate.cluster.Certificates.Issued;
+import io.quorate.cluster.Certificates.IssuedCertificate;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -28,8 +28,8 @@ class NodeTlsIT {
 
     private static final Network NETWORK = new LoopbackNetwork(5);
     private static final NodeGroup GROUP =
-            NodeGroup.of(NETWORK, NodeOptions.classes().with("RaftTLSEnabled", "true"));
-    private static final KeyClient KEYS = new KeyClient(GROUP);
+            NodeGroup.of(NETWORK, NodeOptions.fromClasspath().with("RaftTLSEnabled", "true"));
+    private static final KeyClient KEY_CLIENT = new KeyClient(GROUP);
 
     @TempDir
     private static Path folder;
@@ -41,10 +41,11 @@ class NodeTlsIT {
         certificates.createAuthority("foreign");
         for (ClusterNode node : GROUP.nodes()) {
             String authority = members().contains(node) ? "ours" : "foreign";
-            use(node, certificates.certificate(authority, "node" + node.number(), "IP:" + node.raftAddress()));
+            configureCertificate(
+                    node, certificates.issue(authority, "node" + node.number(), "IP:" + node.raftAddress()));
         }
-        String nodes =
-                NodeFile.list(members().stream().map(ClusterNode::raftAddress).toList());
+        String nodes = NodeConfigFile.jsonArray(
+                members().stream().map(ClusterNode::raftAddress).toList());
         members().forEach(node -> node.file().set("RaftNodes", nodes));
         GROUP.start(members());
     }
@@ -59,31 +60,37 @@ class NodeTlsIT {
         return GROUP.nodes().subList(0, 3);
     }
 
-    private static void use(ClusterNode node, Issued issued) {
+    private static void configureCertificate(ClusterNode node, IssuedCertificate issuedCertificate) {
         node.file()
-                .set("RaftTLSCertFile", NodeFile.text(issued.chain().toString()))
-                .set("RaftTLSPrivateKeyFile", NodeFile.text(issued.key().toString()))
-                .set("RaftTLSCAFile", NodeFile.text(issued.authority().toString()));
+                .set(
+                        "RaftTLSCertFile",
+                        NodeConfigFile.jsonString(issuedCertificate.chain().toString()))
+                .set(
+                        "RaftTLSPrivateKeyFile",
+                        NodeConfigFile.jsonString(issuedCertificate.key().toString()))
+                .set(
+                        "RaftTLSCAFile",
+                        NodeConfigFile.jsonString(issuedCertificate.authority().toString()));
     }
 
     @Test
     void aTlsClusterReplicatesAndSurvivesLeaderLoss() {
-        ClusterNode old = GROUP.leaderAmong(members());
+        ClusterNode oldLeader = GROUP.leaderAmong(members());
         List<ClusterNode> others =
-                members().stream().filter(node -> node != old).toList();
-        KEYS.write(others.get(0), "one", "1");
-        old.kill();
+                members().stream().filter(node -> node != oldLeader).toList();
+        KEY_CLIENT.write(others.get(0), "one", "1");
+        oldLeader.kill();
         GROUP.leaderAmong(others);
-        KEYS.write(others.get(0), "two", "2");
-        old.start();
+        KEY_CLIENT.write(others.get(0), "two", "2");
+        oldLeader.start();
         GROUP.awaitHealthy(members());
-        assertThat(KEYS.read(old, "two")).isEqualTo("2");
+        assertThat(KEY_CLIENT.read(oldLeader, "two")).isEqualTo("2");
     }
 
     /** One node has a certificate from another CA, and the other has TLS disabled. */
     @Test
     void nodesWithoutATrustedCertificateCannotJoinOrDisruptTheCluster() {
-        KEYS.write(GROUP.node(0), "secret", "1");
+        KEY_CLIENT.write(GROUP.node(0), "secret", "1");
         ClusterNode leader = GROUP.leaderAmong(members());
         List<ClusterNode> untrustedNodes = GROUP.nodes().subList(3, 5);
         untrustedNodes.get(1).file().set("RaftTLSEnabled", "false");
@@ -95,7 +102,7 @@ class NodeTlsIT {
         await().during(OBSERVATION_PERIOD)
                 .atMost(OBSERVATION_PERIOD.multipliedBy(3))
                 .until(() -> untrustedNodes.stream().noneMatch(ClusterNode::isHealthy));
-        KEYS.write(GROUP.node(1), "undisturbed", "1");
+        KEY_CLIENT.write(GROUP.node(1), "undisturbed", "1");
         for (ClusterNode untrusted : untrustedNodes) {
             assertThat(RaftStats.stat(untrusted, "last_log_index")).isEqualTo("0");
             assertThat(RaftStats.term(untrusted)).isEqualTo("0");
@@ -134,7 +141,7 @@ class NodeTlsIT {
     void aRenewedCertificateIsPresentedWithoutARestart() throws IOException, InterruptedException {
         ClusterNode node = GROUP.node(0);
         assertThat(certificateSubject(node)).contains("CN=node0");
-        Issued renewed = new Certificates(folder).certificate("ours", "renewed", "IP:" + node.raftAddress());
+        IssuedCertificate renewed = new Certificates(folder).issue("ours", "renewed", "IP:" + node.raftAddress());
         Files.copy(renewed.key(), folder.resolve("node0.key"), StandardCopyOption.REPLACE_EXISTING);
         Files.copy(renewed.chain(), folder.resolve("node0.crt"), StandardCopyOption.REPLACE_EXISTING);
         assertThat(certificateSubject(node)).contains("CN=renewed");
@@ -143,8 +150,8 @@ class NodeTlsIT {
         other.kill();
         other.start();
         GROUP.awaitHealthy(members());
-        KEYS.write(other, "renewed", "1");
-        assertThat(KEYS.read(node, "renewed")).isEqualTo("1");
+        KEY_CLIENT.write(other, "renewed", "1");
+        assertThat(KEY_CLIENT.read(node, "renewed")).isEqualTo("1");
     }
 
     private static String certificateSubject(ClusterNode node) throws IOException {
@@ -158,7 +165,7 @@ class NodeTlsIT {
     }
 
     private static void assertClosedByPeer(Socket socket) throws IOException {
-        byte[] answer = socket.getInputStream().readAllBytes();
-        assertThat(answer.length).as("bytes received, at most a TLS alert").isLessThan(16);
+        byte[] response = socket.getInputStream().readAllBytes();
+        assertThat(response.length).as("bytes received, at most a TLS alert").isLessThan(16);
     }
 }

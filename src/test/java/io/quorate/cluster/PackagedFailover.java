@@ -18,12 +18,12 @@ final class PackagedFailover {
     private PackagedFailover() {}
 
     /** Returns the only writable server, once all survivors have a write from before and from after the failover. */
-    static SandboxServer killPrimary(SandboxTopology servers, Supplier<String> log) {
+    static SandboxServer killPrimaryAndAwaitFailover(SandboxTopology servers, Supplier<String> log) {
         servers.primary().execute("CREATE DATABASE packaged_before");
         servers.awaitCaughtUp(TIMEOUT);
         servers.primary().kill();
-        await(log, () -> !writable(servers).isEmpty());
-        SandboxServer primary = writable(servers).get(0);
+        await(log, () -> !writableReplicas(servers).isEmpty());
+        SandboxServer primary = writableReplicas(servers).get(0);
         primary.execute("CREATE DATABASE packaged_after");
         for (SandboxServer server : servers.replicas()) {
             await(
@@ -33,7 +33,7 @@ final class PackagedFailover {
                             .orElseThrow()
                             .equals("2"));
         }
-        assertThat(writable(servers)).containsExactly(primary);
+        assertThat(writableReplicas(servers)).containsExactly(primary);
         return primary;
     }
 
@@ -47,7 +47,7 @@ final class PackagedFailover {
                         () -> assertThat(condition.getAsBoolean()).as(log).isTrue());
     }
 
-    private static List<SandboxServer> writable(SandboxTopology servers) {
+    private static List<SandboxServer> writableReplicas(SandboxTopology servers) {
         return servers.replicas().stream()
                 .filter(server ->
                         server.queryOne("SELECT @@read_only").orElseThrow().equals("0"))

@@ -21,9 +21,9 @@ class PartitionIT {
 
     @BeforeAll
     void start() {
-        NamespaceNetwork.unavailable().ifPresent(Assumptions::abort);
+        NamespaceNetwork.whyUnavailable().ifPresent(Assumptions::abort);
         network = NamespaceNetwork.open(3);
-        group = NodeGroup.of(network, NodeOptions.classes()).start();
+        group = NodeGroup.of(network, NodeOptions.fromClasspath()).start();
     }
 
     @AfterEach
@@ -46,13 +46,13 @@ class PartitionIT {
     @Test
     void anIsolatedLeaderStopsServingClients() {
         try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(group, "leader-alone")) {
-            ClusterNode old = group.leader();
-            network.split(old.number());
-            group.await("the old leader steps down", DETECTION_TIMEOUT, () -> !old.isLeader());
-            assertThat(old.get("/hraftd/key/any?consistency=linearizable"))
+            ClusterNode oldLeader = group.leader();
+            network.split(oldLeader.number());
+            group.await("the old leader steps down", DETECTION_TIMEOUT, () -> !oldLeader.isLeader());
+            assertThat(oldLeader.get("/hraftd/key/any?consistency=linearizable"))
                     .hasValueSatisfying(
                             response -> assertThat(response.status()).isIn(500, 503));
-            long term = termOfNewLeader(old);
+            long term = termOfNewLeader(oldLeader);
             checkedWorkload.awaitProgress();
             network.heal();
             group.awaitHealthy();
@@ -67,7 +67,9 @@ class PartitionIT {
             long term = group.term();
             network.split(group.anyFollower().number());
             checkedWorkload.awaitProgress();
-            group.await("the isolated follower reports that it is unhealthy", () -> group.nodes().stream().anyMatch(node -> !node.isHealthy()));
+            group.await(
+                    "the isolated follower reports that it is unhealthy",
+                    () -> group.nodes().stream().anyMatch(node -> !node.isHealthy()));
             network.heal();
             group.awaitHealthy();
             group.assertAtMostOneElectionSince(term);
@@ -78,10 +80,10 @@ class PartitionIT {
     @Test
     void aLeaderThatCanReceiveButNotSendStepsDown() {
         try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(group, "leader-mute")) {
-            ClusterNode old = group.leader();
-            group.others(old).forEach(other -> network.cutOneWay(old.number(), other.number()));
-            group.await("the old leader steps down", DETECTION_TIMEOUT, () -> !old.isLeader());
-            long term = termOfNewLeader(old);
+            ClusterNode oldLeader = group.leader();
+            group.others(oldLeader).forEach(other -> network.cutOneWay(oldLeader.number(), other.number()));
+            group.await("the old leader steps down", DETECTION_TIMEOUT, () -> !oldLeader.isLeader());
+            long term = termOfNewLeader(oldLeader);
             checkedWorkload.awaitProgress();
             network.heal();
             group.awaitHealthy();
@@ -95,9 +97,9 @@ class PartitionIT {
         try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(group, "one-way")) {
             ClusterNode leader = group.leader();
             long term = group.term();
-            ClusterNode cutOff = group.others(leader).get(0);
-            network.cutOneWay(leader.number(), cutOff.number());
-            group.await("the follower that receives nothing reports that it is unhealthy", () -> !cutOff.isHealthy());
+            ClusterNode follower = group.others(leader).get(0);
+            network.cutOneWay(leader.number(), follower.number());
+            group.await("the follower that receives nothing reports that it is unhealthy", () -> !follower.isHealthy());
             checkedWorkload.awaitProgress();
             network.heal();
             group.awaitHealthy();
@@ -111,10 +113,10 @@ class PartitionIT {
         try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(group, "bridge")) {
             ClusterNode leader = group.leader();
             long term = group.term();
-            ClusterNode cutOff = group.others(leader).get(0);
-            network.cutOneWay(leader.number(), cutOff.number());
-            network.cutOneWay(cutOff.number(), leader.number());
-            group.await("the disconnected follower reports that it is unhealthy", () -> !cutOff.isHealthy());
+            ClusterNode follower = group.others(leader).get(0);
+            network.cutOneWay(leader.number(), follower.number());
+            network.cutOneWay(follower.number(), leader.number());
+            group.await("the disconnected follower reports that it is unhealthy", () -> !follower.isHealthy());
             checkedWorkload.awaitProgress();
             network.heal();
             group.awaitHealthy();
@@ -123,7 +125,7 @@ class PartitionIT {
         }
     }
 
-    private long termOfNewLeader(ClusterNode old) {
-        return Long.parseLong(RaftStats.term(group.leaderAmong(group.others(old))));
+    private long termOfNewLeader(ClusterNode oldLeader) {
+        return Long.parseLong(RaftStats.term(group.leaderAmong(group.others(oldLeader))));
     }
 }

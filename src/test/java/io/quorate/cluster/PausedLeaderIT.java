@@ -20,22 +20,27 @@ class PausedLeaderIT {
     @Test
     void aResumedFormerLeaderNeitherActsAsLeaderNorClaimsLeadership() throws IOException {
         try (Network network = new LoopbackNetwork(3);
-                NodeGroup group = NodeGroup.of(network, NodeOptions.classes()).start();
+                NodeGroup group =
+                        NodeGroup.of(network, NodeOptions.fromClasspath()).start();
                 CheckedWorkload checkedWorkload = CheckedWorkload.begin(group, "leader-paused")) {
             ClusterNode pausedLeader = group.leader();
-            long end = System.nanoTime() + PAUSE.toNanos();
+            long pauseEndNanos = System.nanoTime() + PAUSE.toNanos();
             pausedLeader.pause();
             long term = Long.parseLong(RaftStats.term(group.leaderAmong(group.others(pausedLeader))));
             checkedWorkload.awaitProgress();
             // These requests are sent after the new election, and answered when the old leader resumes.
-            CompletableFuture<Integer> leads = requestAsync(pausedLeader, "GET", "/api/leader-check");
-            CompletableFuture<Integer> reads =
+            CompletableFuture<Integer> leaderCheckStatus = requestAsync(pausedLeader, "GET", "/api/leader-check");
+            CompletableFuture<Integer> leaderReadStatus =
                     requestAsync(pausedLeader, "GET", "/hraftd/key/no-such-key?consistency=leader");
-            LockSupport.parkNanos(end - System.nanoTime());
+            LockSupport.parkNanos(pauseEndNanos - System.nanoTime());
             pausedLeader.resume();
 
-            assertThat(leads.join()).as("leader-check of the old leader").isEqualTo(404);
-            assertThat(reads.join()).as("a read with consistency=leader").isIn(404, 503);
+            assertThat(leaderCheckStatus.join())
+                    .as("leader-check of the old leader")
+                    .isEqualTo(404);
+            assertThat(leaderReadStatus.join())
+                    .as("a read with consistency=leader")
+                    .isIn(404, 503);
             group.awaitHealthy();
             group.assertAtMostOneElectionSince(term);
             checkedWorkload.awaitProgress();
@@ -47,11 +52,11 @@ class PausedLeaderIT {
         return CompletableFuture.supplyAsync(() -> {
             try (PlainHttp http = node.connect(RESPONSE_TIMEOUT)) {
                 return http.send(method, path, "", "").status();
-            } catch (IOException none) {
+            } catch (IOException noResponse) {
                 throw new AssertionError(
-                        "no answer from " + node + ", " + node.state() + ", to " + path + "; its output:\n"
+                        "no answer from " + node + ", " + node.describeState() + ", to " + path + "; its output:\n"
                                 + node.logOutput(),
-                        none);
+                        noResponse);
             }
         });
     }

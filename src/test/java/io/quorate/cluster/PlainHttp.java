@@ -22,7 +22,7 @@ import javax.net.ssl.SSLSocket;
  */
 public final class PlainHttp implements AutoCloseable {
 
-    private static final int BUFFER = 16 * 1024;
+    private static final int BUFFER_BYTES = 16 * 1024;
 
     public record Response(int status, String body) {
         public boolean isOk() {
@@ -31,10 +31,10 @@ public final class PlainHttp implements AutoCloseable {
     }
 
     /** The connection failed, so the request did not reach the node. */
-    public static final class NotSent extends IOException {
+    public static final class NotSentException extends IOException {
         private static final long serialVersionUID = 1;
 
-        NotSent(String address, IOException cause) {
+        NotSentException(String address, IOException cause) {
             super("no connection to " + address + ": " + cause.getMessage(), cause);
         }
     }
@@ -42,7 +42,7 @@ public final class PlainHttp implements AutoCloseable {
     private final InetSocketAddress address;
     private final int timeoutMillis;
     private final SocketFactory sockets;
-    private Optional<Socket> open = Optional.empty();
+    private Optional<Socket> openSocket = Optional.empty();
     private InputStream in = InputStream.nullInputStream();
 
     /** @param timeout the connect timeout and the read timeout */
@@ -58,7 +58,7 @@ public final class PlainHttp implements AutoCloseable {
     }
 
     /** The header line for basic authentication. */
-    public static String basic(String user, String password) {
+    public static String basicAuthHeader(String user, String password) {
         byte[] pair = (user + ":" + password).getBytes(StandardCharsets.UTF_8);
         return "Authorization: Basic " + Base64.getEncoder().encodeToString(pair) + "\r\n";
     }
@@ -71,11 +71,11 @@ public final class PlainHttp implements AutoCloseable {
      * Sends the request once, without retries.
      *
      * @param headers header lines, each ending in CR LF
-     * @throws NotSent if the request certainly did not arrive
+     * @throws NotSentException if the request certainly did not arrive
      * @throws IOException if the request may have arrived
      */
     public Response send(String method, String path, String headers, String body) throws IOException {
-        Socket socket = connected();
+        Socket socket = ensureConnected();
         try {
             byte[] content = body.getBytes(StandardCharsets.UTF_8);
             String length = method.equals("GET") ? "" : "Content-Length: " + content.length + "\r\n";
@@ -92,15 +92,15 @@ public final class PlainHttp implements AutoCloseable {
         }
     }
 
-    private Socket connected() throws NotSent {
-        if (open.isPresent()) {
-            return open.get();
+    private Socket ensureConnected() throws NotSentException {
+        if (openSocket.isPresent()) {
+            return openSocket.get();
         }
         Socket socket;
         try {
             socket = sockets.createSocket();
         } catch (IOException e) {
-            throw new NotSent(address.toString(), e);
+            throw new NotSentException(address.toString(), e);
         }
         try {
             socket.setTcpNoDelay(true);
@@ -109,12 +109,12 @@ public final class PlainHttp implements AutoCloseable {
             if (socket instanceof SSLSocket secured) {
                 secured.startHandshake();
             }
-            in = new BufferedInputStream(socket.getInputStream(), BUFFER);
+            in = new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES);
         } catch (IOException e) {
             closeQuietly(socket);
-            throw new NotSent(address.getAddress().getHostAddress() + ":" + address.getPort(), e);
+            throw new NotSentException(address.getAddress().getHostAddress() + ":" + address.getPort(), e);
         }
-        open = Optional.of(socket);
+        openSocket = Optional.of(socket);
         return socket;
     }
 
@@ -169,8 +169,8 @@ public final class PlainHttp implements AutoCloseable {
 
     @Override
     public void close() {
-        open.ifPresent(PlainHttp::closeQuietly);
-        open = Optional.empty();
+        openSocket.ifPresent(PlainHttp::closeQuietly);
+        openSocket = Optional.empty();
     }
 
     private static void closeQuietly(Socket socket) {

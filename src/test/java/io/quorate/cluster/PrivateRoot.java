@@ -29,16 +29,16 @@ final class PrivateRoot implements AutoCloseable {
                         "/usr/share/maven")
                 .redirectErrorStream(true)
                 .start();
-        String answer = String.valueOf(namespace.inputReader(UTF_8).readLine());
-        if (!answer.equals("ready")) {
+        String firstLine = String.valueOf(namespace.inputReader(UTF_8).readLine());
+        if (!firstLine.equals("ready")) {
             close();
-            assumeTrue(!answer.startsWith("mount:"), "overlay mounts are not allowed here: " + answer);
-            throw new IOException("Cannot create a private root: " + answer);
+            assumeTrue(!firstLine.startsWith("mount:"), "overlay mounts are not allowed here: " + firstLine);
+            throw new IOException("Cannot create a private root: " + firstLine);
         }
     }
 
     /** A command line that runs inside the private root with an empty environment. It may begin with variable assignments. */
-    List<String> command(String user, String... words) {
+    List<String> command(String user, String... arguments) {
         List<String> command = new ArrayList<>(List.of(
                 "nsenter",
                 "--mount",
@@ -50,7 +50,7 @@ final class PrivateRoot implements AutoCloseable {
                 "env",
                 "-i",
                 "PATH=/usr/sbin:/usr/bin:/sbin:/bin"));
-        command.addAll(List.of(words));
+        command.addAll(List.of(arguments));
         return command;
     }
 

@@ -15,27 +15,27 @@ import org.junit.jupiter.api.Test;
 /** Votes, shared probing and Akka Cluster status on real nodes, started from the multi-data-center sample. */
 class QuorumDetectionIT {
 
-    private static final NodeOptions OPTIONS = NodeOptions.classes()
+    private static final NodeOptions OPTIONS = NodeOptions.fromClasspath()
             .with("InstancePollSeconds", "1")
             .with("PrimaryStallSeconds", "1")
             .with("PulseTimeoutMilliseconds", "1000")
             .with("FailureAgreementTimeoutSeconds", "1")
-            .with("DetectDataCenterQuery", NodeFile.text("SELECT 'west'"));
+            .with("DetectDataCenterQuery", NodeConfigFile.jsonString("SELECT 'west'"));
 
     @Test
-    void onlyAMajorityReplacesThePrimary() throws IOException {
+    void replacesThePrimaryOnlyWhenAMajorityOfNodesSeesItFail() throws IOException {
         TopologyBuilder topology =
                 TestServers.topology(ServerDistribution.MYSQL_8_0).primary(ServerSpec::behindLink);
         try (MonitoredCluster cluster = new MonitoredCluster(topology, "quorate-multi-dc.conf.json", OPTIONS)) {
             cluster.start(ClusterNode::start);
-            replicasAreProbedFromTheirDataCenter(cluster);
-            followersRefuteTheLeader(cluster);
-            losingANodeTiesTheVoteAndReassignsItsProbes(cluster);
-            twoNodesConfirmWithoutGossipConvergence(cluster);
+            assertReplicasAreProbedFromTheirDataCenter(cluster);
+            assertFollowersOutvoteTheLeader(cluster);
+            assertNodeLossTiesTheVoteAndReassignsProbes(cluster);
+            assertTwoNodesConfirmWithoutGossipConvergence(cluster);
         }
     }
 
-    private static void replicasAreProbedFromTheirDataCenter(MonitoredCluster cluster) {
+    private static void assertReplicasAreProbedFromTheirDataCenter(MonitoredCluster cluster) {
         cluster.await(
                 "Akka Cluster has formed",
                 () -> cluster.get(0, "nodes").findValuesAsText("membership").equals(List.of("up", "up", "up")));
@@ -54,11 +54,11 @@ class QuorumDetectionIT {
     }
 
     /** The replicas lose the primary too, so the votes are the only obstacle. */
-    private static void followersRefuteTheLeader(MonitoredCluster cluster) {
+    private static void assertFollowersOutvoteTheLeader(MonitoredCluster cluster) {
         SandboxServer primary = cluster.servers().primary();
-        primary.link().orElseThrow().stallAllBut(MonitoredCluster.FOLLOWERS);
+        primary.link().orElseThrow().stallAllBut(MonitoredCluster.FOLLOWER_ACCOUNT);
         cluster.await("the votes block the recovery", () -> {
-            JsonNode failure = cluster.why(0, primary).at("/failures/0");
+            JsonNode failure = cluster.whyReport(0, primary).at("/failures/0");
             assertNoFailover(cluster);
             return failure.path("obstacle").asText().equals("agreement")
                     && failure.at("/checks/1/result").asText().equals("pass");
@@ -84,11 +84,11 @@ class QuorumDetectionIT {
         assertNoFailover(cluster);
     }
 
-    private static void losingANodeTiesTheVoteAndReassignsItsProbes(MonitoredCluster cluster) {
+    private static void assertNodeLossTiesTheVoteAndReassignsProbes(MonitoredCluster cluster) {
         cluster.group().node(2).kill();
         cluster.await(
                 "the vote is overdue",
-                () -> cluster.why(0, cluster.servers().primary())
+                () -> cluster.whyReport(0, cluster.servers().primary())
                         .at("/votes/0/overdue")
                         .asBoolean());
         cluster.await(
@@ -98,7 +98,7 @@ class QuorumDetectionIT {
         assertNoFailover(cluster);
     }
 
-    private static void twoNodesConfirmWithoutGossipConvergence(MonitoredCluster cluster) {
+    private static void assertTwoNodesConfirmWithoutGossipConvergence(MonitoredCluster cluster) {
         SandboxServer primary = cluster.servers().primary();
         primary.link().orElseThrow().cut();
         primary.kill();

@@ -18,43 +18,44 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class RaftBackupIT {
 
-    private static int run(ClusterNode node, String... words) {
+    private static int run(ClusterNode node, String... arguments) {
         return Main.execute(Stream.concat(
-                        Stream.of(words),
+                        Stream.of(arguments),
                         Stream.of(
                                 "--url",
-                                node.http().getHostString() + ":" + node.http().getPort()))
+                                node.httpAddress().getHostString() + ":"
+                                        + node.httpAddress().getPort()))
                 .toList());
     }
 
     @Test
     void followersServeBackupsAndADumpSeedsANode(@TempDir Path folder) throws Exception {
         String file = folder.resolve("state.backup").toString();
-        try (NodeGroup group =
-                NodeGroup.of(new LoopbackNetwork(3), NodeOptions.classes()).start()) {
+        try (NodeGroup group = NodeGroup.of(new LoopbackNetwork(3), NodeOptions.fromClasspath())
+                .start()) {
             KeyClient keyClient = new KeyClient(group);
             keyClient.write(group.leader(), "k", "old");
             // Larger than the HTTP server's default limit for a request body.
             Random random = new Random(1);
-            byte[] noise = new byte[360_000];
+            byte[] randomBytes = new byte[360_000];
             for (int i = 0; i < 26; i++) {
-                random.nextBytes(noise);
-                keyClient.write(group.leader(), "big" + i, Base64.getEncoder().encodeToString(noise));
+                random.nextBytes(randomBytes);
+                keyClient.write(group.leader(), "big" + i, Base64.getEncoder().encodeToString(randomBytes));
             }
             assertThat(run(group.anyFollower(), "backup", file)).isZero();
             String dump = SqliteShell.dumpWhen(
-                    group.leader().data().resolve("quorate.db"),
+                    group.leader().dataFolder().resolve("quorate.db"),
                     state -> state.keyValues().get("k").isPresent());
             keyClient.write(group.leader(), "k", "new");
 
             ClusterNode clone = group.anyFollower();
             clone.kill();
-            Folders.empty(clone.data());
-            SqliteShell.load(dump, clone.data().resolve("quorate.db"));
+            Folders.empty(clone.dataFolder());
+            SqliteShell.load(dump, clone.dataFolder().resolve("quorate.db"));
             clone.start();
             group.awaitHealthy();
             SqliteShell.dumpWhen(
-                    clone.data().resolve("quorate.db"),
+                    clone.dataFolder().resolve("quorate.db"),
                     state -> state.keyValues().get("k").equals(Optional.of("new")));
 
             assertThat(run(group.anyFollower(), "restore", "--replace", file)).isZero();
@@ -65,9 +66,9 @@ class RaftBackupIT {
 
             group.others(clone).forEach(ClusterNode::kill);
             group.await("the quorum is lost", () -> !clone.isHealthy());
-            byte[] before = Files.readAllBytes(Path.of(file));
+            byte[] backupBefore = Files.readAllBytes(Path.of(file));
             assertThat(run(clone, "backup", "--overwrite", file)).isOne();
-            assertThat(Path.of(file)).hasBinaryContent(before);
+            assertThat(Path.of(file)).hasBinaryContent(backupBefore);
             assertThat(run(clone, "backup", "--overwrite", "--stale", file)).isZero();
         }
     }

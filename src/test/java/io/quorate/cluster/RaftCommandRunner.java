@@ -8,24 +8,25 @@ import java.util.List;
 record RaftCommandRunner(NodeOptions options) {
 
     Outcome runAgainst(ClusterNode node, String... arguments) {
-        List<String> all = new ArrayList<>(List.of(arguments));
-        all.add("--url");
-        all.add("http://" + node.http().getHostString() + ":" + node.http().getPort());
-        return run(all);
+        List<String> allArguments = new ArrayList<>(List.of(arguments));
+        allArguments.add("--url");
+        allArguments.add("http://" + node.httpAddress().getHostString() + ":"
+                + node.httpAddress().getPort());
+        return run(allArguments);
     }
 
     /** Runs {@code raft recover} with the node's configuration file. The command needs the node to be stopped. */
     Outcome recover(ClusterNode node, String... extraArguments) {
-        List<String> all = new ArrayList<>(
+        List<String> allArguments = new ArrayList<>(
                 List.of("recover", "--config", node.file().path().toString()));
-        all.addAll(List.of(extraArguments));
-        return run(all);
+        allArguments.addAll(List.of(extraArguments));
+        return run(allArguments);
     }
 
     private Outcome run(List<String> arguments) {
         List<String> command = new ArrayList<>(options.program());
         command.add("raft");
         command.addAll(arguments);
-        return Commands.outcome(command);
+        return Commands.runUnchecked(command);
     }
 }

@@ -21,16 +21,16 @@ class RaftImportIT {
     }
 
     @Test
-    void threeNodesWithABackendFileEachImportOnce() throws Exception {
-        try (SampleBackend sample = SampleBackend.unreachable();
+    void theClusterImportsOnceWhenEveryNodeHasABackendFile() throws Exception {
+        try (SampleBackend sample = SampleBackend.withUnreachableServers();
                 Network network = new LoopbackNetwork(3);
-                NodeGroup group = NodeGroup.of(network, NodeOptions.classes())) {
+                NodeGroup group = NodeGroup.of(network, NodeOptions.fromClasspath())) {
             for (ClusterNode node : group.nodes()) {
                 node.file()
                         .set(
                                 "SQLite3DataFile",
-                                NodeFile.text(
-                                        sample.sqlite(folder, "orchestrator").toString()));
+                                NodeConfigFile.jsonString(sample.writeSqliteFile(folder, "orchestrator")
+                                        .toString()));
             }
             group.start();
             group.await(
@@ -38,24 +38,29 @@ class RaftImportIT {
                     () -> group.nodes().stream()
                             .allMatch(node ->
                                     read(node, "audit-recovery-steps/second").contains("FENCE")));
-            ClusterNode first = group.leader();
-            assertThat(read(first, "check-global-recoveries")).contains("disabled");
-            assertThat(read(first, "enable-global-recoveries")).contains("OK");
-            first.kill();
+            ClusterNode oldLeader = group.leader();
+            assertThat(read(oldLeader, "check-global-recoveries")).contains("disabled");
+            assertThat(read(oldLeader, "enable-global-recoveries")).contains("OK");
+            oldLeader.kill();
 
-            ClusterNode next = group.leaderAmong(group.others(first));
-            assertThat(read(next, "check-global-recoveries")).contains("enabled");
-            String large = sample.sqlite(
+            ClusterNode newLeader = group.leaderAmong(group.others(oldLeader));
+            assertThat(read(newLeader, "check-global-recoveries")).contains("enabled");
+            String largeBackendFile = sample.writeSqliteFile(
                             folder,
                             "orchestrator",
                             "UPDATE topology_recovery_steps SET message = hex(zeroblob(1000000))")
                     .toString();
-            var follower = group.others(first, next).get(0).http();
+            var follower = group.others(oldLeader, newLeader).get(0).httpAddress();
             assertThat(Main.execute(List.of(
-                            "import", large, "--url", "http://" + follower.getHostString() + ":" + follower.getPort())))
+                            "import",
+                            largeBackendFile,
+                            "--url",
+                            "http://" + follower.getHostString() + ":" + follower.getPort())))
                     .isZero();
-            assertThat(read(next, "check-global-recoveries")).contains("disabled");
-            assertThat(new ObjectMapper().readTree(read(next, "audit-recovery")).findValuesAsText("UID"))
+            assertThat(read(newLeader, "check-global-recoveries")).contains("disabled");
+            assertThat(new ObjectMapper()
+                            .readTree(read(newLeader, "audit-recovery"))
+                            .findValuesAsText("UID"))
                     .containsExactly("second", "first");
         }
     }

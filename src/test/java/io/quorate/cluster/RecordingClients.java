@@ -65,24 +65,24 @@ final class RecordingClients implements AutoCloseable {
         for (int i = 0; i < CLIENTS; i++) {
             SplittableRandom random = new SplittableRandom(name.hashCode() + i);
             int client = i;
-            Thread thread = new Thread(() -> work(client, random, reachable), "client " + i);
+            Thread thread = new Thread(() -> runClient(client, random, reachable), "client " + i);
             thread.setDaemon(true);
             threads.add(thread);
             thread.start();
         }
     }
 
-    private void work(int number, SplittableRandom random, List<ClusterNode> nodes) {
+    private void runClient(int number, SplittableRandom random, List<ClusterNode> nodes) {
         int generation = 0;
         try (RetryingKeyClient keyClient = new RetryingKeyClient(nodes, number, OPERATION_TIMEOUT)) {
             while (!isStopped) {
-                Operation done = keyClient.execute(task(name + ".c" + number + "." + generation, random));
-                history.add(done);
-                if (done.result() == Result.UNKNOWN) {
+                Operation operation = keyClient.execute(randomTask(name + ".c" + number + "." + generation, random));
+                history.add(operation);
+                if (operation.result() == Result.UNKNOWN) {
                     sharedKeys.recordUnknownOutcome();
                     generation++;
                 }
-                remember(done);
+                recordResult(operation);
                 LockSupport.parkNanos(random.nextInt(MAX_PAUSE_MICROS) * 1000L);
             }
         } catch (RuntimeException | AssertionError e) {
@@ -90,18 +90,19 @@ final class RecordingClients implements AutoCloseable {
         }
     }
 
-    private void remember(Operation done) {
-        if (done.result() != Result.OK) {
+    private void recordResult(Operation operation) {
+        if (operation.result() != Result.OK) {
             return;
         }
-        if (done.kind() != Kind.READ) {
+        if (operation.kind() != Kind.READ) {
             acknowledged.incrementAndGet();
         }
-        Optional<String> value = done.kind() == Kind.READ ? done.read() : done.value();
-        value.filter(seen -> done.applied()).ifPresent(seen -> lastSeen.put(done.key(), seen));
+        Optional<String> value = operation.kind() == Kind.READ ? operation.read() : operation.value();
+        value.filter(observedValue -> operation.applied())
+                .ifPresent(observedValue -> lastSeen.put(operation.key(), observedValue));
     }
 
-    private Task task(String client, SplittableRandom random) {
+    private Task randomTask(String client, SplittableRandom random) {
         long id = ids.incrementAndGet();
         String key = sharedKeys.pick(random);
         Optional<String> value = Optional.of("v" + id);
@@ -118,9 +119,10 @@ final class RecordingClients implements AutoCloseable {
     }
 
     /** Waits until the given number of further writes are acknowledged. */
-    void awaitAcknowledged(int more) {
-        long target = acknowledged.get() + more;
-        group.await(more + " more changes are acknowledged", () -> acknowledged.get() >= target || !failures.isEmpty());
+    void awaitAcknowledged(int count) {
+        long target = acknowledged.get() + count;
+        group.await(
+                count + " more changes are acknowledged", () -> acknowledged.get() >= target || !failures.isEmpty());
     }
 
     long acknowledged() {
@@ -132,12 +134,12 @@ final class RecordingClients implements AutoCloseable {
         stop();
         assertThat(failures).isEmpty();
         readAllKeysFromAllNodes();
-        Path file = write(history);
+        Path file = saveHistory(history);
         Verdict verdict = new LinearizabilityChecker().check(List.copyOf(history));
         assertThat(verdict).as("history in " + file).isInstanceOf(Verdict.Linearizable.class);
         System.out.println(name + ": " + history.size() + " operations, " + acknowledged + " changes acknowledged, "
                 + history.stream()
-                        .filter(done -> done.result() == Result.UNKNOWN)
+                        .filter(operation -> operation.result() == Result.UNKNOWN)
                         .count() + " unknown, longest wait "
                 + longestWait() / 1_000_000 + " ms");
     }
@@ -167,19 +169,19 @@ final class RecordingClients implements AutoCloseable {
 
     /** The longest time without an acknowledged write, in nanoseconds. */
     private long longestWait() {
-        long[] ends = history.stream()
-                .filter(done -> done.isAnswered() && done.kind() != Kind.READ)
+        long[] returnTimes = history.stream()
+                .filter(operation -> operation.isAnswered() && operation.kind() != Kind.READ)
                 .mapToLong(Operation::returned)
                 .sorted()
                 .toArray();
         long longest = 0;
-        for (int i = 1; i < ends.length; i++) {
-            longest = Math.max(longest, ends[i] - ends[i - 1]);
+        for (int i = 1; i < returnTimes.length; i++) {
+            longest = Math.max(longest, returnTimes[i] - returnTimes[i - 1]);
         }
         return longest;
     }
 
-    private Path write(Collection<Operation> operations) {
+    private Path saveHistory(Collection<Operation> operations) {
         Path file = Path.of("target", "histories", name + ".jsonl");
         try {
             Files.createDirectories(file.getParent());

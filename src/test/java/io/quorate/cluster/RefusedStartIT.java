@@ -16,29 +16,30 @@ class RefusedStartIT {
 
     @Test
     void aTakenHttpPortLeavesTheDataDirectoryEmpty() throws IOException {
-        try (NodeGroup group = NodeGroup.of(new LoopbackNetwork(1), NodeOptions.classes());
-                ServerSocket taken = new ServerSocket()) {
+        try (NodeGroup group = NodeGroup.of(new LoopbackNetwork(1), NodeOptions.fromClasspath());
+                ServerSocket listener = new ServerSocket()) {
             ClusterNode node = group.node(0);
-            taken.bind(node.http());
+            listener.bind(node.httpAddress());
             node.start();
             assertThat(node.awaitExit()).isOne();
             assertThat(node.logOutput()).contains("ListenAddress");
-            assertThat(node.data()).isEmptyDirectory();
+            assertThat(node.dataFolder()).isEmptyDirectory();
         }
     }
 
     @Test
-    void enablingRaftOnAnExistingStoreIsRefusedAndBackupAndRestoreMigrateIt(@TempDir Path folder) {
-        NodeOptions observer = NodeOptions.classes().with("ObserveOnly", "true").with("RaftEnabled", "false");
+    void enablingRaftOnAnExistingStoreRequiresBackupAndRestore(@TempDir Path folder) {
+        NodeOptions options =
+                NodeOptions.fromClasspath().with("ObserveOnly", "true").with("RaftEnabled", "false");
         Path backup = folder.resolve("state.backup");
-        try (NodeGroup group = NodeGroup.of(new LoopbackNetwork(1), observer)) {
+        try (NodeGroup group = NodeGroup.of(new LoopbackNetwork(1), options)) {
             ClusterNode node = group.node(0);
             node.start();
             group.await("the node leads", node::isLeader);
             assertThat(node.request("POST", "/hraftd/key", "", "{\"k\": \"kept\"}")
                             .filter(PlainHttp.Response::isOk))
                     .isPresent();
-            assertThat(run("backup", backup, node.http())).isZero();
+            assertThat(run("backup", backup, node.httpAddress())).isZero();
             node.terminate();
             node.awaitExit();
 
@@ -46,12 +47,12 @@ class RefusedStartIT {
             node.start();
             assertThat(node.awaitExit()).isOne();
             assertThat(node.logOutput()).contains("quorate backup", "StartWithNewStore", "quorate restore");
-            assertThat(node.data().resolve("raft")).doesNotExist();
+            assertThat(node.dataFolder().resolve("raft")).doesNotExist();
 
             node.file().set("StartWithNewStore", "true");
             node.start();
             group.await("the node leads", node::isLeader);
-            assertThat(run("restore", backup, node.http())).isZero();
+            assertThat(run("restore", backup, node.httpAddress())).isZero();
             assertThat(node.get("/hraftd/key/k").orElseThrow().body()).contains("kept");
         }
     }

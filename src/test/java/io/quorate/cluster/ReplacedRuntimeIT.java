@@ -27,8 +27,8 @@ class ReplacedRuntimeIT {
     Path folder;
 
     @Test
-    void hooksStillRun() throws IOException {
-        afterAnUpgrade(List.of(), (group, servers) -> {
+    void hooksStillRunAfterTheJavaRuntimeIsReplaced() throws IOException {
+        runAfterRuntimeUpgrade(List.of(), (group, servers) -> {
             servers.primary().kill();
             await(group, "the hooks of the failover ran", () -> Files.exists(folder.resolve("failed-over")));
             assertThat(problemCodes(group.node(0))).doesNotContain("hooks_cannot_start");
@@ -38,19 +38,22 @@ class ReplacedRuntimeIT {
     @Test
     @Tag("long")
     void aNodeThatCannotStartProcessesIsNotReady() throws IOException {
-        afterAnUpgrade(List.of("-Djdk.lang.Process.launchMechanism=POSIX_SPAWN"), (group, servers) -> {
+        runAfterRuntimeUpgrade(List.of("-Djdk.lang.Process.launchMechanism=POSIX_SPAWN"), (group, servers) -> {
             ClusterNode node = group.node(0);
-            await(group, "the node reports hooks_cannot_start", () -> problemCodes(node).contains("hooks_cannot_start"));
+            await(
+                    group,
+                    "the node reports hooks_cannot_start",
+                    () -> problemCodes(node).contains("hooks_cannot_start"));
             assertThat(json(node, "/api/v2/readiness").at("/clusters/0/state").asText())
                     .isEqualTo("not_ready");
             assertThat(HealthApi.status(node, "/api/health")).isEqualTo(200);
         });
     }
 
-    private void afterAnUpgrade(List<String> jvmOptions, BiConsumer<NodeGroup, SandboxTopology> then)
+    private void runAfterRuntimeUpgrade(List<String> jvmOptions, BiConsumer<NodeGroup, SandboxTopology> assertions)
             throws IOException {
         Path runtime = copyOfRuntime();
-        List<String> program = new ArrayList<>(NodeOptions.classes().program());
+        List<String> program = new ArrayList<>(NodeOptions.fromClasspath().program());
         program.set(0, runtime.resolve("bin/java").toString());
         program.addAll(1, jvmOptions);
         try (SandboxTopology servers = TestServers.topology(ServerDistribution.MYSQL_8_0)
@@ -65,7 +68,7 @@ class ReplacedRuntimeIT {
                     "the cluster is ready",
                     () -> json(node, "/api/v2/readiness").path("isReady").asBoolean());
             upgrade(runtime.resolve("lib/jspawnhelper"));
-            then.accept(group, servers);
+            assertions.accept(group, servers);
         } finally {
             // JUnit would warn of each symbolic link in the copy.
             Commands.run("rm", "-rf", runtime.toString());
@@ -75,16 +78,16 @@ class ReplacedRuntimeIT {
     private Map<String, String> settings(SandboxTopology servers) {
         return Map.of(
                 "RaftEnabled", "false",
-                "MySQLTopologyUser", NodeFile.text("quorate"),
-                "MySQLTopologyPassword", NodeFile.text("quorate"),
-                "MySQLHostnameResolveMethod", NodeFile.text("none"),
+                "MySQLTopologyUser", NodeConfigFile.jsonString("quorate"),
+                "MySQLTopologyPassword", NodeConfigFile.jsonString("quorate"),
+                "MySQLHostnameResolveMethod", NodeConfigFile.jsonString("none"),
                 "DiscoverySeeds",
-                        NodeFile.list(servers.servers().stream()
+                        NodeConfigFile.jsonArray(servers.servers().stream()
                                 .map(server -> server.key().toString())
                                 .toList()),
-                "RecoverMasterClusterFilters", NodeFile.list(List.of("*")),
-                "PreFailoverProcesses", NodeFile.list(List.of("true")),
-                "PostFailoverProcesses", NodeFile.list(List.of("touch " + folder.resolve("failed-over"))));
+                "RecoverMasterClusterFilters", NodeConfigFile.jsonArray(List.of("*")),
+                "PreFailoverProcesses", NodeConfigFile.jsonArray(List.of("true")),
+                "PostFailoverProcesses", NodeConfigFile.jsonArray(List.of("touch " + folder.resolve("failed-over"))));
     }
 
     private Path copyOfRuntime() throws IOException {
@@ -102,10 +105,10 @@ class ReplacedRuntimeIT {
      */
     private static void upgrade(Path helper) throws IOException {
         String version = Runtime.version().toString();
-        String old = Files.readString(helper, ISO_8859_1);
+        String helperContent = Files.readString(helper, ISO_8859_1);
         Files.delete(helper);
-        if (old.contains(version)) {
-            Files.writeString(helper, old.replace(version, "9" + version.substring(1)), ISO_8859_1);
+        if (helperContent.contains(version)) {
+            Files.writeString(helper, helperContent.replace(version, "9" + version.substring(1)), ISO_8859_1);
             assertThat(helper.toFile().setExecutable(true)).isTrue();
         }
     }

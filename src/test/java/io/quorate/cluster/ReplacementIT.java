@@ -21,13 +21,13 @@ class ReplacementIT {
     private static final Duration OBSERVATION_PERIOD = Duration.ofSeconds(4);
 
     private static final Network NETWORK = new LoopbackNetwork(4);
-    private static final NodeGroup GROUP = NodeGroup.of(NETWORK, NodeOptions.classes());
-    private static final KeyClient KEYS = new KeyClient(GROUP);
+    private static final NodeGroup GROUP = NodeGroup.of(NETWORK, NodeOptions.fromClasspath());
+    private static final KeyClient KEY_CLIENT = new KeyClient(GROUP);
 
     @BeforeAll
     static void start() {
-        setRaftNodes(GROUP.nodes(), founders());
-        GROUP.start(founders());
+        setRaftNodes(GROUP.nodes(), initialMembers());
+        GROUP.start(initialMembers());
     }
 
     @AfterAll
@@ -36,40 +36,40 @@ class ReplacementIT {
         NETWORK.close();
     }
 
-    private static List<ClusterNode> founders() {
+    private static List<ClusterNode> initialMembers() {
         return GROUP.nodes().subList(0, 3);
     }
 
-    private static void setRaftNodes(List<ClusterNode> configured, List<ClusterNode> listed) {
-        String nodes =
-                NodeFile.list(listed.stream().map(ClusterNode::raftAddress).toList());
-        configured.forEach(node -> node.file().set("RaftNodes", nodes));
+    private static void setRaftNodes(List<ClusterNode> nodesToConfigure, List<ClusterNode> listed) {
+        String nodes = NodeConfigFile.jsonArray(
+                listed.stream().map(ClusterNode::raftAddress).toList());
+        nodesToConfigure.forEach(node -> node.file().set("RaftNodes", nodes));
     }
 
     @Test
     void aRollingRestartWithNewRaftNodesReplacesALostNodeAndACloneIsReadmitted() {
         ClusterNode lost = GROUP.node(2);
-        ClusterNode newcomer = GROUP.node(3);
-        KEYS.write(GROUP.node(0), "before", "1");
+        ClusterNode replacement = GROUP.node(3);
+        KEY_CLIENT.write(GROUP.node(0), "before", "1");
         lost.kill();
-        List<ClusterNode> members = List.of(GROUP.node(0), GROUP.node(1), newcomer);
-        replace(members, newcomer);
-        assertThat(KEYS.read(newcomer, "before")).isEqualTo("1");
+        List<ClusterNode> members = List.of(GROUP.node(0), GROUP.node(1), replacement);
+        replace(members, replacement);
+        assertThat(KEY_CLIENT.read(replacement, "before")).isEqualTo("1");
 
         assertReplacedNodeCannotDisrupt(lost, members);
-        assertCloneIsReadmitted(newcomer, members);
+        assertCloneIsReadmitted(replacement, members);
     }
 
-    private static void replace(List<ClusterNode> members, ClusterNode newcomer) {
+    private static void replace(List<ClusterNode> members, ClusterNode replacement) {
         setRaftNodes(members, members);
-        newcomer.start();
-        for (ClusterNode node : GROUP.others(GROUP.node(2), newcomer)) {
+        replacement.start();
+        for (ClusterNode node : GROUP.others(GROUP.node(2), replacement)) {
             node.terminate();
             node.start();
-            GROUP.awaitHealthy(GROUP.others(GROUP.node(2), newcomer));
+            GROUP.awaitHealthy(GROUP.others(GROUP.node(2), replacement));
         }
         awaitMembers(members);
-        KEYS.write(newcomer, "during", "2");
+        KEY_CLIENT.write(replacement, "during", "2");
     }
 
     private static void awaitMembers(List<ClusterNode> members) {
@@ -77,7 +77,7 @@ class ReplacementIT {
     }
 
     /** @param previousIndex the members' configuration index must be greater than this */
-    private static void awaitMembers(List<ClusterNode> members, long after) {
+    private static void awaitMembers(List<ClusterNode> members, long previousIndex) {
         List<String> expected =
                 members.stream().map(ClusterNode::raftAddress).sorted().toList();
         GROUP.awaitHealthy(members);
@@ -85,7 +85,7 @@ class ReplacementIT {
                 "every member lists the voters " + expected,
                 () -> members.stream()
                         .allMatch(node -> expected.equals(RaftStats.voterHosts(node))
-                                && RaftStats.configurationIndex(node) > after));
+                                && RaftStats.configurationIndex(node) > previousIndex));
     }
 
     /** The replaced node restarts with its old Raft log and its old {@code RaftNodes}. */
@@ -97,7 +97,7 @@ class ReplacementIT {
                 .atMost(OBSERVATION_PERIOD.multipliedBy(2))
                 .until(() -> !lost.isHealthy());
         awaitMembers(members);
-        KEYS.write(leader, "after", "3");
+        KEY_CLIENT.write(leader, "after", "3");
         // Its pre-votes fail, so the replaced node never increments its term.
         assertThat(term(lost)).isLessThanOrEqualTo(term(GROUP.leaderAmong(members)));
         lost.kill();
@@ -108,17 +108,17 @@ class ReplacementIT {
     }
 
     /** Stops two nodes and copies the Raft data of one to the other. */
-    private static void assertCloneIsReadmitted(ClusterNode newcomer, List<ClusterNode> members) {
+    private static void assertCloneIsReadmitted(ClusterNode replacement, List<ClusterNode> members) {
         ClusterNode leader = GROUP.leaderAmong(members);
         ClusterNode original = members.stream()
-                .filter(node -> node != leader && node != newcomer)
+                .filter(node -> node != leader && node != replacement)
                 .findFirst()
-                .orElse(newcomer);
+                .orElse(replacement);
         ClusterNode clone = members.stream()
                 .filter(node -> node != leader && node != original)
                 .findFirst()
                 .orElseThrow();
-        long configured = RaftStats.configurationIndex(leader);
+        long configurationIndex = RaftStats.configurationIndex(leader);
         original.kill();
         clone.kill();
         clone.wipe();
@@ -126,18 +126,18 @@ class ReplacementIT {
         Stream.of(original, clone).forEach(ClusterNode::start);
         // The old configuration also lists the clone as a voter, with its old incarnation, so wait for a newer
         // configuration.
-        awaitMembers(members, configured);
+        awaitMembers(members, configurationIndex);
         assertThat(clone.logOutput()).contains("the journal belongs to node " + original.raftAddress());
-        KEYS.write(clone, "cloned", "4");
+        KEY_CLIENT.write(clone, "cloned", "4");
         // With the original down, a write needs the clone's acknowledgement.
         original.kill();
-        KEYS.write(clone, "counted", "5");
+        KEY_CLIENT.write(clone, "counted", "5");
         original.start();
         awaitMembers(members);
-        assertThat(KEYS.read(original, "counted")).isEqualTo("5");
+        assertThat(KEY_CLIENT.read(original, "counted")).isEqualTo("5");
     }
 
     private static Path raftFolder(ClusterNode node) {
-        return node.data().resolve("raft");
+        return node.dataFolder().resolve("raft");
     }
 }

@@ -34,45 +34,47 @@ final class RetryingKeyClient implements AutoCloseable {
 
     private final List<PlainHttp> connections;
     private final Duration timeout;
-    private int node;
+    private int nodeIndex;
 
     /** @param first the index of the node to try first */
     RetryingKeyClient(List<ClusterNode> nodes, int first, Duration timeout) {
-        this.connections =
-                nodes.stream().map(one -> one.connect(RESPONSE_TIMEOUT)).toList();
+        this.connections = nodes.stream()
+                .map(clusterNode -> clusterNode.connect(RESPONSE_TIMEOUT))
+                .toList();
         this.timeout = timeout;
-        this.node = first % connections.size();
+        this.nodeIndex = first % connections.size();
     }
 
     record Task(long id, String client, Kind kind, String key, Optional<String> value, Optional<String> expected) {}
 
     Operation execute(Task task) {
-        long call = System.nanoTime();
-        long deadline = call + timeout.toNanos();
+        long callNanos = System.nanoTime();
+        long deadline = callNanos + timeout.toNanos();
         boolean mayHaveHappened = false;
         while (true) {
             try {
                 Response response = send(task);
-                Optional<Operation> done = definiteOutcome(task, call, response);
-                if (done.isPresent()) {
-                    return done.get();
+                Optional<Operation> outcome = definiteOutcome(task, callNanos, response);
+                if (outcome.isPresent()) {
+                    return outcome.get();
                 }
                 mayHaveHappened |= response.status() != UNAVAILABLE;
-            } catch (PlainHttp.NotSent notSent) {
+            } catch (PlainHttp.NotSentException notSentException) {
                 // Try the next node.
-            } catch (IOException unknown) {
+            } catch (IOException outcomeUnknown) {
                 mayHaveHappened = true;
             }
             if (System.nanoTime() > deadline) {
-                return toOperation(task, call, mayHaveHappened ? Result.UNKNOWN : Result.NO, Optional.empty(), true);
+                return toOperation(
+                        task, callNanos, mayHaveHappened ? Result.UNKNOWN : Result.NO, Optional.empty(), true);
             }
-            node = (node + 1) % connections.size();
+            nodeIndex = (nodeIndex + 1) % connections.size();
             LockSupport.parkNanos(RETRY_DELAY.toNanos());
         }
     }
 
     private Response send(Task task) throws IOException {
-        PlainHttp http = connections.get(node);
+        PlainHttp http = connections.get(nodeIndex);
         String path = "/hraftd/key";
         String id = "X-Request-Id: " + task.client + "-" + task.id + "\r\n";
         return switch (task.kind) {
@@ -94,16 +96,16 @@ final class RetryingKeyClient implements AutoCloseable {
     }
 
     /** Empty if the response leaves the outcome open. */
-    private Optional<Operation> definiteOutcome(Task task, long call, Response response) throws IOException {
+    private Optional<Operation> definiteOutcome(Task task, long callNanos, Response response) throws IOException {
         if (response.status() == OK) {
             Optional<String> read = task.kind == Kind.READ ? valueIn(response.body(), task.key) : Optional.empty();
-            return Optional.of(toOperation(task, call, Result.OK, read, true));
+            return Optional.of(toOperation(task, callNanos, Result.OK, read, true));
         }
         if (response.status() == NOT_FOUND && task.kind == Kind.READ) {
-            return Optional.of(toOperation(task, call, Result.OK, Optional.empty(), true));
+            return Optional.of(toOperation(task, callNanos, Result.OK, Optional.empty(), true));
         }
         if (response.status() == CONDITION_FAILED && task.kind == Kind.CAS) {
-            return Optional.of(toOperation(task, call, Result.OK, Optional.empty(), false));
+            return Optional.of(toOperation(task, callNanos, Result.OK, Optional.empty(), false));
         }
         if (response.status() >= 400 && response.status() < 500) {
             throw new AssertionError("a node refuses " + task + ": " + response);
@@ -119,16 +121,16 @@ final class RetryingKeyClient implements AutoCloseable {
         return Optional.of(value.asText());
     }
 
-    private Operation toOperation(Task task, long call, Result result, Optional<String> read, boolean applied) {
+    private Operation toOperation(Task task, long callNanos, Result result, Optional<String> read, boolean applied) {
         return new Operation(
                 task.id,
                 task.client,
-                "n" + node,
+                "n" + nodeIndex,
                 task.kind,
                 task.key,
                 task.value,
                 task.expected,
-                call,
+                callNanos,
                 System.nanoTime(),
                 result,
                 read,

@@ -27,17 +27,17 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 class RollingUpgradeIT {
 
     /** In each node's working directory; selects the build. */
-    private static final String ARGUMENTS = "jvm.args";
+    private static final String JVM_ARGUMENTS_FILE = "jvm.args";
 
     private static NodeOptions options() {
         return new NodeOptions(
                 List.of(
-                        NodeOptions.java().get(0),
+                        NodeOptions.javaCommand().get(0),
                         "-XX:+UseSerialGC",
                         "-Xmn24m",
                         "-XX:TieredStopAtLevel=1",
                         "-Dlogback.configurationFile=logback.xml",
-                        "@" + ARGUMENTS,
+                        "@" + JVM_ARGUMENTS_FILE,
                         "io.quorate.app.Main"),
                 Map.of());
     }
@@ -71,7 +71,7 @@ class RollingUpgradeIT {
     private static void start(ClusterNode node, String heap, Stream<Path> classPath) {
         String joined = classPath.map(path -> path.toAbsolutePath().toString()).collect(Collectors.joining(":"));
         try {
-            Files.writeString(node.data().resolveSibling(ARGUMENTS), heap + " -cp \"" + joined + "\"");
+            Files.writeString(node.dataFolder().resolveSibling(JVM_ARGUMENTS_FILE), heap + " -cp \"" + joined + "\"");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -106,7 +106,7 @@ class RollingUpgradeIT {
                 checkedWorkload.awaitProgress();
                 checkedWorkload.verify();
             }
-            group.nodes().forEach(node -> writes.assertHolds(node, "before", 1));
+            group.nodes().forEach(node -> writes.assertHasKeys(node, "before", 1));
 
             writes.snapshot(group.node(2));
             group.node(2).terminate();
@@ -117,13 +117,13 @@ class RollingUpgradeIT {
                         .isEqualTo(1);
             } else {
                 group.awaitHealthy();
-                writes.assertHolds(group.node(2), "before", 1);
+                writes.assertHasKeys(group.node(2), "before", 1);
             }
         }
     }
 
     @Test
-    void aStoreThatTheReleaseFilledBeyondTheQuotaOpens() {
+    void opensAStoreThatThePreviousReleaseFilledBeyondTheQuota() {
         assumeTrue(isFromFirstRelease(), "later releases enforce the quota");
         try (Network network = new LoopbackNetwork(1);
                 NodeGroup group = NodeGroup.of(network, options())) {
@@ -139,7 +139,7 @@ class RollingUpgradeIT {
             startCurrent(node);
             group.awaitHealthy();
 
-            writes.assertHolds(node, "large", 114);
+            writes.assertHasKeys(node, "large", 114);
             assertThat(writes.put(node, "more", "").status()).isEqualTo(507);
             assertThat(writes.send(node, "DELETE", "/hraftd/key/large0", "", "").status())
                     .isEqualTo(200);
@@ -148,7 +148,7 @@ class RollingUpgradeIT {
     }
 
     @Test
-    void anUpgradedLeaderFailsOverAmongNodesOfTheRelease() throws IOException {
+    void anUpgradedLeaderFailsOverWhileItsFollowersRunThePreviousRelease() throws IOException {
         try (MonitoredCluster cluster = new MonitoredCluster(
                 TestServers.topology(ServerDistribution.MYSQL_8_0), "quorate-multi-dc.conf.json", options())) {
             cluster.start(node -> {
@@ -161,14 +161,15 @@ class RollingUpgradeIT {
             if (isFromFirstRelease()) {
                 assertThat(cluster.get(0, "nodes").path("warnings")).hasSize(2);
             }
-            String votes = isFromFirstRelease() ? "1 of 3 nodes" : "[23] of 3 nodes";
+            String votesPattern = isFromFirstRelease() ? "1 of 3 nodes" : "[23] of 3 nodes";
 
             cluster.servers().primary().kill();
 
             assertThat(cluster.awaitRecovery(
                             cluster.servers().primary(),
                             cluster.servers().replicas().get(0)))
-                    .anyMatch(step -> Pattern.compile(votes).matcher(step).find());
+                    .anyMatch(
+                            step -> Pattern.compile(votesPattern).matcher(step).find());
         }
     }
 
@@ -179,15 +180,15 @@ class RollingUpgradeIT {
         checkedWorkload.awaitProgress();
         start.accept(node);
         group.awaitHealthy();
-        new LargeWrites(group).assertHolds(node, "before", 1);
+        new LargeWrites(group).assertHasKeys(node, "before", 1);
         checkedWorkload.awaitProgress();
     }
 
     private static void transferLeadership(NodeGroup group, CheckedWorkload checkedWorkload, int number) {
-        ClusterNode next = group.node(number);
-        group.await(next + " leads", () -> {
-            var unused = next.request("POST", "/api/v2/raft/transfer/" + next.raftAddress(), "", "");
-            return next.isLeader();
+        ClusterNode newLeader = group.node(number);
+        group.await(newLeader + " leads", () -> {
+            var unused = newLeader.request("POST", "/api/v2/raft/transfer/" + newLeader.raftAddress(), "", "");
+            return newLeader.isLeader();
         });
         checkedWorkload.awaitProgress();
     }

@@ -1,6 +1,6 @@
 package io.quorate.cluster;
 
-import static io.quorate.cluster.IsolatedHost.SERVERS;
+import static io.quorate.cluster.IsolatedHost.SERVERS_HOST_NAME;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -38,15 +38,15 @@ import org.junit.jupiter.api.io.TempDir;
 class ServerLinksIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
-    private static final String KEY = "mysql/master/shop";
+    private static final String PRIMARY_KV_KEY = "mysql/master/shop";
 
     @TempDir
     private Path folder;
 
-    private final Deque<AutoCloseable> started = new ArrayDeque<>();
+    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
     private final Map<String, Callable<String>> stores = new LinkedHashMap<>();
     private final String schema = SharedLogs.newSchemaName();
-    private int writes;
+    private int writeCount;
 
     @SuppressWarnings("NullAway.Init") // set by start
     private IsolatedHost host;
@@ -59,13 +59,13 @@ class ServerLinksIT {
 
     @AfterEach
     void stop() throws Exception {
-        while (!started.isEmpty()) {
-            started.pop().close();
+        while (!resources.isEmpty()) {
+            resources.pop().close();
         }
     }
 
     @Test
-    void aSharedNodeReconnectsAndExitsWhileDnsIsSilent() throws Exception {
+    void aSharedBackendNodeReconnectsAndExitsWhileDnsIsUnresponsive() throws Exception {
         ClusterNode node = start(false);
 
         host.moveServers();
@@ -74,23 +74,23 @@ class ServerLinksIT {
         host.dropOpenConnections();
         awaitPublication("lost connections");
 
-        host.resolve(false);
+        host.setServersResolvable(false);
         // Longer than the DNS cache, so that the next connection needs a lookup.
         Thread.sleep(3000);
         host.resetConnections();
         write("silent DNS");
         assertThat(node.get("/api/health").map(PlainHttp.Response::status)).contains(200);
 
-        long since = System.nanoTime();
+        long startNanos = System.nanoTime();
         node.terminate();
-        report("silent DNS", "exit", since);
+        printDuration("silent DNS", "exit", startNanos);
         assertThat(backend.queryOne("SELECT holder FROM " + schema + ".journal_lease"))
                 .contains("");
     }
 
     @Test
     @Tag("long")
-    void aSharedNodeReconnectsAfterResetsBlackHolesAndPauses() throws Exception {
+    void aSharedBackendNodeReconnectsAfterResetsDroppedPacketsAndPauses() throws Exception {
         ClusterNode node = start(false);
 
         host.resetConnections();
@@ -109,14 +109,14 @@ class ServerLinksIT {
         awaitPublication("a pause");
 
         host.dropServerTraffic();
-        long since = System.nanoTime();
+        long startNanos = System.nanoTime();
         node.terminate();
-        report("a black hole", "exit", since);
+        printDuration("a black hole", "exit", startNanos);
     }
 
     @Test
     @Tag("long")
-    void aRaftNodeOnMysqlKeepsRunning() throws Exception {
+    void aRaftNodeOnMysqlSurvivesLostConnectionsAndAnAddressChange() throws Exception {
         ClusterNode node = start(true);
 
         host.resetConnections();
@@ -135,26 +135,26 @@ class ServerLinksIT {
     }
 
     private ClusterNode start(boolean isRaft) throws Exception {
-        NamespaceNetwork.firewallUnavailable().ifPresent(Assumptions::abort);
+        NamespaceNetwork.whyFirewallUnavailable().ifPresent(Assumptions::abort);
         host = closeLater(new IsolatedHost(folder));
         ServerDistribution version = ServerDistribution.MARIADB_11_4;
         backend = closeLater(TestServers.sandbox(version).start(version));
         SharedLogs.grant(backend::execute, schema);
         host.expose(3306, backend.port());
         startStores();
-        NodeOptions options = NodeOptions.classes()
-                .withJvm("-Dsun.net.inetaddr.ttl=3600")
+        NodeOptions options = NodeOptions.fromClasspath()
+                .withJvmOption("-Dsun.net.inetaddr.ttl=3600")
                 .with("RaftEnabled", Boolean.toString(isRaft))
-                .with("BackendDB", NodeFile.text("mysql"))
+                .with("BackendDB", NodeConfigFile.jsonString("mysql"))
                 .with("BackendAllowUnsafeDurability", "true")
-                .with("MySQLOrchestratorHost", NodeFile.text(SERVERS))
-                .with("MySQLOrchestratorDatabase", NodeFile.text(schema))
-                .with("MySQLOrchestratorUser", NodeFile.text(SharedLogs.USER))
-                .with("MySQLOrchestratorPassword", NodeFile.text(SharedLogs.PASSWORD))
+                .with("MySQLOrchestratorHost", NodeConfigFile.jsonString(SERVERS_HOST_NAME))
+                .with("MySQLOrchestratorDatabase", NodeConfigFile.jsonString(schema))
+                .with("MySQLOrchestratorUser", NodeConfigFile.jsonString(SharedLogs.USER))
+                .with("MySQLOrchestratorPassword", NodeConfigFile.jsonString(SharedLogs.PASSWORD))
                 .with("MySQLOrchestratorReadTimeoutSeconds", "3600")
-                .with("ZkAddress", NodeFile.text(SERVERS + ":2181"))
-                .with("EtcdAddress", NodeFile.text("http://" + SERVERS + ":2379"))
-                .with("ConsulAddress", NodeFile.text(SERVERS + ":8500"));
+                .with("ZkAddress", NodeConfigFile.jsonString(SERVERS_HOST_NAME + ":2181"))
+                .with("EtcdAddress", NodeConfigFile.jsonString("http://" + SERVERS_HOST_NAME + ":2379"))
+                .with("ConsulAddress", NodeConfigFile.jsonString(SERVERS_HOST_NAME + ":8500"));
         group = closeLater(NodeGroup.of(host, options));
         group.node(0).start();
         awaitPublication("the start");
@@ -164,14 +164,14 @@ class ServerLinksIT {
     private void startStores() throws Exception {
         TestingServer zooKeeper = closeLater(new TestingServer(true));
         host.expose(2181, zooKeeper.getPort());
-        CuratorFramework reader =
+        CuratorFramework zooKeeperClient =
                 closeLater(CuratorFrameworkFactory.newClient(zooKeeper.getConnectString(), new RetryOneTime(100)));
-        reader.start();
-        stores.put("ZooKeeper", () -> new String(reader.getData().forPath("/" + KEY), UTF_8));
+        zooKeeperClient.start();
+        stores.put("ZooKeeper", () -> new String(zooKeeperClient.getData().forPath("/" + PRIMARY_KV_KEY), UTF_8));
 
         EtcdServer etcd = closeLater(EtcdServer.start(Files.createDirectory(folder.resolve("etcd"))));
         host.expose(2379, etcd.uri().getPort());
-        String range = "{\"key\":\"" + Base64.getEncoder().encodeToString(KEY.getBytes(UTF_8)) + "\"}";
+        String range = "{\"key\":\"" + Base64.getEncoder().encodeToString(PRIMARY_KV_KEY.getBytes(UTF_8)) + "\"}";
         stores.put("etcd", () -> {
             String value = etcd.call("/v3/kv/range", range, Optional.empty())
                     .at("/kvs/0/value")
@@ -181,45 +181,48 @@ class ServerLinksIT {
 
         FakeConsul consul = closeLater(new FakeConsul("", "dc1"));
         host.expose(8500, consul.uri().getPort());
-        stores.put("Consul", () -> consul.value("dc1", KEY).orElse(""));
+        stores.put("Consul", () -> consul.value("dc1", PRIMARY_KV_KEY).orElse(""));
     }
 
     private <T extends AutoCloseable> T closeLater(T resource) {
-        started.push(resource);
+        resources.push(resource);
         return resource;
     }
 
     /** Returns the value, once the node has committed it to its backend. */
     private String write(String fault) {
-        long since = System.nanoTime();
-        String value = "db" + ++writes + ":3306";
+        long startNanos = System.nanoTime();
+        String value = "db" + ++writeCount + ":3306";
         ClusterNode node = group.node(0);
         group.await("a write after " + fault, TIMEOUT, () -> {
             assertThat(node.isRunning()).as(node::logOutput).isTrue();
-            return node.request("POST", "/hraftd/key", "", "{\"" + KEY + "\":\"" + value + "\"}")
+            return node.request("POST", "/hraftd/key", "", "{\"" + PRIMARY_KV_KEY + "\":\"" + value + "\"}")
                     .filter(PlainHttp.Response::isOk)
                     .isPresent();
         });
-        report(fault, "MySQL", since);
+        printDuration(fault, "MySQL", startNanos);
         return value;
     }
 
     private void awaitPublication(String fault) {
-        long since = System.nanoTime();
+        long startNanos = System.nanoTime();
         String value = write(fault);
         Map<String, Callable<String>> missing = new LinkedHashMap<>(stores);
-        await("every store has the new value after " + fault).atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> {
-            for (String store : stores.keySet()) {
-                if (missing.containsKey(store) && holds(store, value)) {
-                    missing.remove(store);
-                    report(fault, store, since);
-                }
-            }
-            assertThat(missing.keySet()).as(group::logTails).isEmpty();
-        });
+        await("every store has the new value after " + fault)
+                .atMost(TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(() -> {
+                    for (String store : stores.keySet()) {
+                        if (missing.containsKey(store) && storeHasValue(store, value)) {
+                            missing.remove(store);
+                            printDuration(fault, store, startNanos);
+                        }
+                    }
+                    assertThat(missing.keySet()).as(group::logTails).isEmpty();
+                });
     }
 
-    private boolean holds(String store, String value) {
+    private boolean storeHasValue(String store, String value) {
         try {
             return value.equals(stores.getOrDefault(store, () -> "").call());
         } catch (Exception notWrittenYet) {
@@ -227,7 +230,8 @@ class ServerLinksIT {
         }
     }
 
-    private static void report(String fault, String what, long since) {
-        System.out.printf("[links] after %s: %s in %d ms%n", fault, what, (System.nanoTime() - since) / 1_000_000);
+    private static void printDuration(String fault, String event, long startNanos) {
+        System.out.printf(
+                "[links] after %s: %s in %d ms%n", fault, event, (System.nanoTime() - startNanos) / 1_000_000);
     }
 }

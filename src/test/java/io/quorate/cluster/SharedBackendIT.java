@@ -31,21 +31,22 @@ class SharedBackendIT {
 
     @Test
     void anyNodeServesAndANewLeaderResumesARecovery() throws IOException {
-        Path begun = folder.resolve("begun");
-        Path open = folder.resolve("open");
-        String gate = "touch " + begun + "; for i in $(seq 300); do [ -e " + open + " ] && exit 0; sleep 0.1; done";
-        NodeOptions options = NodeOptions.classes()
+        Path hookStartedFile = folder.resolve("begun");
+        Path releaseHookFile = folder.resolve("open");
+        String blockingHook = "touch " + hookStartedFile + "; for i in $(seq 300); do [ -e " + releaseHookFile
+                + " ] && exit 0; sleep 0.1; done";
+        NodeOptions options = NodeOptions.fromClasspath()
                 .with("MySQLHostnameResolveMethod", "\"none\"")
-                .with("MySQLTopologyBindAddress", NodeFile.text(ClientAddress.forNodes()))
-                .with("PreFailoverProcesses", NodeFile.list(List.of(gate)));
-        try (SandboxServer backend = SharedNodes.durableServer();
+                .with("MySQLTopologyBindAddress", NodeConfigFile.jsonString(ClientAddress.forNodes()))
+                .with("PreFailoverProcesses", NodeConfigFile.jsonArray(List.of(blockingHook)));
+        try (SandboxServer backend = SharedBackendNodes.startDurableBackend();
                 SandboxTopology topology = TestServers.topology(ServerDistribution.MYSQL_8_0)
                         .replicas(1)
                         .start();
-                NodeGroup group = SharedNodes.on(backend, new LoopbackNetwork(2), options)) {
-            SharedNodes.start(group);
+                NodeGroup group = SharedBackendNodes.configure(backend, new LoopbackNetwork(2), options)) {
+            SharedBackendNodes.start(group);
             SandboxServer replica = topology.replicas().get(0);
-            try (LeaderCheckPoller watch = new LeaderCheckPoller(group)) {
+            try (LeaderCheckPoller leaderPoller = new LeaderCheckPoller(group)) {
                 changeLeaders(group);
                 List<String> discover = new ArrayList<>(options.program());
                 discover.addAll(List.of(
@@ -62,20 +63,20 @@ class SharedBackendIT {
                                 .allMatch(node -> read(node, "v2/fleet").findValues("isReplicating").stream()
                                         .anyMatch(JsonNode::asBoolean)));
                 topology.primary().kill();
-                group.await("the recovery begins", () -> Files.exists(begun));
-                ClusterNode old = group.leader();
-                old.kill();
-                Files.createFile(open);
-                ClusterNode next = group.leader();
+                group.await("the recovery begins", () -> Files.exists(hookStartedFile));
+                ClusterNode oldLeader = group.leader();
+                oldLeader.kill();
+                Files.createFile(releaseHookFile);
+                ClusterNode newLeader = group.leader();
                 group.await(
                         "the recovery succeeds",
-                        () -> read(next, "audit-recovery").findValues("IsSuccessful").stream()
+                        () -> read(newLeader, "audit-recovery").findValues("IsSuccessful").stream()
                                 .anyMatch(JsonNode::asBoolean));
                 assertThat(replica.queryOne("SELECT @@read_only")).contains("0");
                 // As with Raft, the interrupted record is closed and a new one finishes the work.
-                assertThat(read(next, "audit-recovery").findValuesAsText("IsSuccessful"))
+                assertThat(read(newLeader, "audit-recovery").findValuesAsText("IsSuccessful"))
                         .containsExactly("true", "false");
-                watch.assertNeverTwoLeaders();
+                leaderPoller.assertNeverTwoLeaders();
             }
         }
     }
@@ -97,41 +98,43 @@ class SharedBackendIT {
     @Test
     @Tag("long")
     void staysLinearizableWhileLeadersArePausedKilledAndStopped() throws IOException {
-        try (SandboxServer backend = SharedNodes.durableServer();
-                NodeGroup group = SharedNodes.on(backend, new LoopbackNetwork(3), NodeOptions.classes())) {
-            SharedNodes.start(group);
-            try (LeaderCheckPoller watch = new LeaderCheckPoller(group);
+        try (SandboxServer backend = SharedBackendNodes.startDurableBackend();
+                NodeGroup group =
+                        SharedBackendNodes.configure(backend, new LoopbackNetwork(3), NodeOptions.fromClasspath())) {
+            SharedBackendNodes.start(group);
+            try (LeaderCheckPoller leaderPoller = new LeaderCheckPoller(group);
                     RecordingClients clients = new RecordingClients(group, "shared-backend")) {
                 for (Consumer<ClusterNode> fault : List.<Consumer<ClusterNode>>of(
                         ClusterNode::pause, ClusterNode::pause, ClusterNode::kill, ClusterNode::terminate)) {
                     clients.awaitAcknowledged(60);
-                    ClusterNode old = group.leader();
-                    fault.accept(old);
-                    group.leaderAmong(group.others(old));
-                    if (old.isRunning()) {
-                        old.resume();
+                    ClusterNode oldLeader = group.leader();
+                    fault.accept(oldLeader);
+                    group.leaderAmong(group.others(oldLeader));
+                    if (oldLeader.isRunning()) {
+                        oldLeader.resume();
                     }
                 }
                 clients.awaitAcknowledged(60);
                 clients.assertLinearizable();
-                watch.assertNeverTwoLeaders();
+                leaderPoller.assertNeverTwoLeaders();
             }
         }
     }
 
     @Test
     @Tag("long")
-    void flagsCreateTheSchemaAndTakeTheLease() throws IOException {
-        NodeOptions options = NodeOptions.classes().with("SkipOrchestratorDatabaseUpdate", "true");
-        try (SandboxServer backend = SharedNodes.durableServer();
-                NodeGroup files = SharedNodes.on(backend, new LoopbackNetwork(2), options)) {
+    void legacyFlagsCreateTheSchemaAndTakeTheLeaderLease() throws IOException {
+        NodeOptions options = NodeOptions.fromClasspath().with("SkipOrchestratorDatabaseUpdate", "true");
+        try (SandboxServer backend = SharedBackendNodes.startDurableBackend();
+                NodeGroup configuredGroup = SharedBackendNodes.configure(backend, new LoopbackNetwork(2), options)) {
             List<ClusterNode> nodes = new ArrayList<>();
             for (String flag : List.of("-enable-database-update", "-grab-election")) {
-                ClusterNode node = files.node(nodes.size());
+                ClusterNode node = configuredGroup.node(nodes.size());
                 List<String> command = new ArrayList<>(options.program());
                 command.addAll(List.of("-config", node.file().path().toString(), flag, "http"));
-                Path own = Files.createDirectories(folder.resolve("nodes/" + nodes.size()));
-                nodes.add(new ClusterNode(nodes.size(), own, own, Optional.empty(), command, node.http(), ""));
+                Path nodeFolder = Files.createDirectories(folder.resolve("nodes/" + nodes.size()));
+                nodes.add(new ClusterNode(
+                        nodes.size(), nodeFolder, nodeFolder, Optional.empty(), command, node.httpAddress(), ""));
             }
             try (NodeGroup group = new NodeGroup(folder.resolve("nodes"), nodes)) {
                 for (ClusterNode node : nodes) {
@@ -150,8 +153,9 @@ class SharedBackendIT {
     @EnabledIfSystemProperty(named = "quorate.previous", matches = ".+")
     void upgradesAReleasedNodeWithItsConfigurationAndData() throws IOException {
         Path target = Path.of(System.getProperty("quorate.previous"), "target");
-        try (SandboxServer backend = SharedNodes.durableServer();
-                NodeGroup group = SharedNodes.on(backend, new LoopbackNetwork(1), NodeOptions.classes())) {
+        try (SandboxServer backend = SharedBackendNodes.startDurableBackend();
+                NodeGroup group =
+                        SharedBackendNodes.configure(backend, new LoopbackNetwork(1), NodeOptions.fromClasspath())) {
             ClusterNode node = group.node(0);
             Path file = node.file().path();
             backend.execute("CREATE DATABASE "
@@ -159,13 +163,13 @@ class SharedBackendIT {
                             .readTree(file.toFile())
                             .path("MySQLOrchestratorDatabase")
                             .asText());
-            ClusterNode released = new ClusterNode(
+            ClusterNode previousReleaseNode = new ClusterNode(
                     0,
                     folder,
                     folder,
                     Optional.empty(),
                     List.of(
-                            NodeOptions.java().get(0),
+                            NodeOptions.javaCommand().get(0),
                             "-XX:TieredStopAtLevel=1",
                             "-cp",
                             target.resolve("quorate.jar") + ":" + target.resolve("lib/*"),
@@ -173,17 +177,17 @@ class SharedBackendIT {
                             "server",
                             "--config",
                             file.toString()),
-                    node.http(),
+                    node.httpAddress(),
                     "");
             KeyClient keyClient = new KeyClient(group);
-            released.start();
+            previousReleaseNode.start();
             try {
-                IntStream.range(0, 1100).forEach(i -> keyClient.write(released, "k" + i, "v" + i));
-                read(released, "disable-global-recoveries");
+                IntStream.range(0, 1100).forEach(i -> keyClient.write(previousReleaseNode, "k" + i, "v" + i));
+                read(previousReleaseNode, "disable-global-recoveries");
             } finally {
-                released.killIfRunning();
+                previousReleaseNode.killIfRunning();
             }
-            SharedNodes.start(group);
+            SharedBackendNodes.start(group);
             IntStream.range(0, 1100)
                     .forEach(i -> assertThat(keyClient.read(node, "k" + i)).isEqualTo("v" + i));
             assertThat(read(node, "check-global-recoveries").path("Details").asText())

@@ -18,7 +18,7 @@ final class SharedKeys {
     private final String name;
     private final Set<String> all = new LinkedHashSet<>();
     private int generation;
-    private int unknown;
+    private int unknownOutcomes;
     private int operations;
 
     SharedKeys(String name) {
@@ -26,9 +26,9 @@ final class SharedKeys {
     }
 
     synchronized String pick(RandomGenerator random) {
-        if (unknown > MAX_UNKNOWN_OUTCOMES || ++operations > MAX_OPERATIONS) {
+        if (unknownOutcomes > MAX_UNKNOWN_OUTCOMES || ++operations > MAX_OPERATIONS) {
             generation++;
-            unknown = 0;
+            unknownOutcomes = 0;
             operations = 0;
         }
         String key = name + "-" + generation + "-" + random.nextInt(ACTIVE_KEYS);
@@ -37,7 +37,7 @@ final class SharedKeys {
     }
 
     synchronized void recordUnknownOutcome() {
-        unknown++;
+        unknownOutcomes++;
     }
 
     /** Every key that was ever picked. */

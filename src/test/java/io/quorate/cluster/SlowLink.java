@@ -23,15 +23,15 @@ final class SlowLink implements AutoCloseable {
     private final ServerSocket listener;
     private final InetSocketAddress target;
     private final long delayNanos;
-    private final Set<Socket> open = ConcurrentHashMap.newKeySet();
+    private final Set<Socket> openSockets = ConcurrentHashMap.newKeySet();
 
     private static final class Chunk {
         private final byte[] bytes;
-        private final long due;
+        private final long dueNanos;
 
-        Chunk(byte[] bytes, long due) {
+        Chunk(byte[] bytes, long dueNanos) {
             this.bytes = bytes;
-            this.due = due;
+            this.dueNanos = dueNanos;
         }
     }
 
@@ -57,7 +57,7 @@ final class SlowLink implements AutoCloseable {
         try {
             while (true) {
                 Socket client = listener.accept();
-                open.add(client);
+                openSockets.add(client);
                 start("connect", () -> connect(client));
             }
         } catch (IOException closed) {
@@ -67,7 +67,7 @@ final class SlowLink implements AutoCloseable {
 
     private void connect(Socket client) {
         Socket server = new Socket();
-        open.add(server);
+        openSockets.add(server);
         try {
             LockSupport.parkNanos(delayNanos);
             server.connect(target);
@@ -103,8 +103,10 @@ final class SlowLink implements AutoCloseable {
     private void write(BlockingQueue<Chunk> inFlight, Socket from, Socket to) {
         try {
             for (Chunk chunk = inFlight.take(); chunk.bytes.length > 0; chunk = inFlight.take()) {
-                for (long left = chunk.due - System.nanoTime(); left > 0; left = chunk.due - System.nanoTime()) {
-                    LockSupport.parkNanos(left);
+                for (long remainingNanos = chunk.dueNanos - System.nanoTime();
+                        remainingNanos > 0;
+                        remainingNanos = chunk.dueNanos - System.nanoTime()) {
+                    LockSupport.parkNanos(remainingNanos);
                 }
                 to.getOutputStream().write(chunk.bytes);
             }
@@ -118,7 +120,7 @@ final class SlowLink implements AutoCloseable {
     }
 
     private void closeSocket(Socket socket) {
-        open.remove(socket);
+        openSockets.remove(socket);
         try {
             socket.close();
         } catch (IOException alreadyGone) {
@@ -133,6 +135,6 @@ final class SlowLink implements AutoCloseable {
         } catch (IOException alreadyGone) {
             // The listener is already closed.
         }
-        Set.copyOf(open).forEach(this::closeSocket);
+        Set.copyOf(openSockets).forEach(this::closeSocket);
     }
 }

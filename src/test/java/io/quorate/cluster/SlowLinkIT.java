@@ -35,7 +35,7 @@ class SlowLinkIT {
             links.add(new SlowLink(
                     advertised.get(i), network.nodeHosts().get(i).peerAddress(), network.raftPort(), DELAY));
         }
-        try (NodeGroup group = NodeGroup.of(network, NodeOptions.classes(), advertised, Map.of())
+        try (NodeGroup group = NodeGroup.of(network, NodeOptions.fromClasspath(), advertised, Map.of())
                         .start();
                 CheckedWorkload checkedWorkload = CheckedWorkload.begin(group, "slow-link")) {
             long term = group.term();
@@ -43,7 +43,9 @@ class SlowLinkIT {
             checkedWorkload.awaitProgress();
             LockSupport.parkNanos(observeUntilNanos - System.nanoTime());
             // If the delay made the leader look dead, there would be an election every second.
-            assertThat(group.term()).as("current term, compared with the earlier term " + term).isBetween(term, term + 3);
+            assertThat(group.term())
+                    .as("current term, compared with the earlier term " + term)
+                    .isBetween(term, term + 3);
             checkedWorkload.verify();
         }
     }

@@ -12,17 +12,17 @@ import org.jspecify.annotations.Nullable;
 final class SmallDisk implements AutoCloseable {
 
     private final Path folder;
-    private final Path ballast;
-    private final Thread hook = new Thread(this::unmount, "unmount");
+    private final Path fillerFile;
+    private final Thread shutdownHook = new Thread(this::unmount, "unmount");
     private @Nullable Process freezer;
 
     private SmallDisk(Path folder) {
         this.folder = folder;
-        this.ballast = folder.resolve("ballast");
+        this.fillerFile = folder.resolve("ballast");
     }
 
     /** Why {@link #mount} cannot be used on this machine; empty if it can. */
-    static Optional<String> unavailable() {
+    static Optional<String> whyUnavailable() {
         try {
             mount(8).close();
             return Optional.empty();
@@ -36,7 +36,7 @@ final class SmallDisk implements AutoCloseable {
             Path folder = Files.createTempDirectory("quorate-disk");
             Commands.run("mount", "-t", "tmpfs", "-o", "size=" + megabytes + "m", "quorate", folder.toString());
             SmallDisk disk = new SmallDisk(folder);
-            Runtime.getRuntime().addShutdownHook(disk.hook);
+            Runtime.getRuntime().addShutdownHook(disk.shutdownHook);
             return disk;
         } catch (IOException e) {
             throw new UncheckedIOException("cannot create the mount point: " + e.getMessage(), e);
@@ -44,7 +44,7 @@ final class SmallDisk implements AutoCloseable {
     }
 
     /** Why {@link #mountFreezable} or {@link #freeze} cannot be used on this machine; empty if they can. */
-    static Optional<String> freezingUnavailable() {
+    static Optional<String> whyFreezingUnavailable() {
         if (!Commands.succeeds("mkfs.ext4", "-V")) {
             return Optional.of("e2fsprogs is not installed");
         }
@@ -61,7 +61,7 @@ final class SmallDisk implements AutoCloseable {
         try {
             Path image = Files.createTempFile("quorate-disk", ".img");
             SmallDisk disk = new SmallDisk(Files.createTempDirectory("quorate-disk"));
-            Runtime.getRuntime().addShutdownHook(disk.hook);
+            Runtime.getRuntime().addShutdownHook(disk.shutdownHook);
             try {
                 Commands.run("mkfs.ext4", "-qF", "-b4096", "-m0", "-O^has_journal", image.toString(), megabytes + "m");
                 Commands.run("mount", "-o", "loop,noatime,nobarrier", image.toString(), disk.folder.toString());
@@ -126,7 +126,7 @@ final class SmallDisk implements AutoCloseable {
     /** Writes until no space is left. */
     void fill() {
         byte[] page = new byte[4096];
-        try (OutputStream out = Files.newOutputStream(ballast)) {
+        try (OutputStream out = Files.newOutputStream(fillerFile)) {
             while (true) {
                 out.write(page);
             }
@@ -137,9 +137,9 @@ final class SmallDisk implements AutoCloseable {
 
     void free() {
         try {
-            Files.deleteIfExists(ballast);
+            Files.deleteIfExists(fillerFile);
         } catch (IOException e) {
-            throw new UncheckedIOException(ballast + " cannot be deleted: " + e.getMessage(), e);
+            throw new UncheckedIOException(fillerFile + " cannot be deleted: " + e.getMessage(), e);
         }
     }
 
@@ -153,7 +153,7 @@ final class SmallDisk implements AutoCloseable {
     public void close() {
         unmount();
         try {
-            Runtime.getRuntime().removeShutdownHook(hook);
+            Runtime.getRuntime().removeShutdownHook(shutdownHook);
         } catch (IllegalStateException shuttingDown) {
             // The shutdown hook runs anyway.
         }

@@ -23,68 +23,69 @@ import org.junit.jupiter.api.Test;
 /** Nodes with a heap of 256 MB and the default limits. */
 class StoreLimitsIT {
 
-    private static final String PUBLISHED = "mysql/master/shop";
+    private static final String PRIMARY_KV_KEY = "mysql/master/shop";
 
     private static NodeOptions smallHeap() {
-        List<String> program = new ArrayList<>(NodeOptions.classes().program());
+        List<String> program = new ArrayList<>(NodeOptions.fromClasspath().program());
         program.replaceAll(word -> word.startsWith("-Xmx") ? "-Xmx256m" : word);
-        return new NodeOptions(program, Map.of()).withJvm("-Xmn24m").withJvm("-XX:+ExitOnOutOfMemoryError");
+        return new NodeOptions(program, Map.of()).withJvmOption("-Xmn24m").withJvmOption("-XX:+ExitOnOutOfMemoryError");
     }
 
-    private static NodeOptions watching(SandboxTopology servers) {
+    private static NodeOptions optionsToMonitor(SandboxTopology servers) {
         return smallHeap()
-                .with("MySQLTopologyUser", NodeFile.text("quorate"))
-                .with("MySQLTopologyPassword", NodeFile.text("quorate"))
-                .with("MySQLHostnameResolveMethod", NodeFile.text("none"))
-                .with("DetectClusterAliasQuery", NodeFile.text("SELECT 'shop'"))
+                .with("MySQLTopologyUser", NodeConfigFile.jsonString("quorate"))
+                .with("MySQLTopologyPassword", NodeConfigFile.jsonString("quorate"))
+                .with("MySQLHostnameResolveMethod", NodeConfigFile.jsonString("none"))
+                .with("DetectClusterAliasQuery", NodeConfigFile.jsonString("SELECT 'shop'"))
                 .with(
                         "DiscoverySeeds",
-                        NodeFile.list(servers.servers().stream()
+                        NodeConfigFile.jsonArray(servers.servers().stream()
                                 .map(server -> server.key().toString())
                                 .toList()))
-                .with("RecoverMasterClusterFilters", NodeFile.list(List.of("*")));
+                .with("RecoverMasterClusterFilters", NodeConfigFile.jsonArray(List.of("*")));
     }
 
     @Test
-    void threeNodesRefuseExcessRestartAndFailOverWithAFullStore() throws Exception {
+    void aClusterWithAFullStoreRefusesWritesButStillRestartsAndFailsOver() throws Exception {
         try (SandboxTopology servers = TestServers.topology(ServerDistribution.MYSQL_8_0)
                         .replicas(1)
                         .start();
                 Network network = new LoopbackNetwork(3);
-                NodeGroup group = NodeGroup.of(network, watching(servers))) {
+                NodeGroup group = NodeGroup.of(network, optionsToMonitor(servers))) {
             group.start();
             LargeWrites writes = new LargeWrites(group);
             awaitPublished(group, servers.primary());
-            refusesAnOverlongPolicyName(group);
-            refusesOversizedWrites(writes, group.anyFollower());
-            refusesAReusedRequestId(writes, group.anyFollower());
+            assertRefusesOverlongPolicyName(group);
+            assertRefusesOversizedWrites(writes, group.anyFollower());
+            assertRefusesReusedRequestId(writes, group.anyFollower());
 
             // The stopped node later needs a snapshot of the full store.
-            ClusterNode absent = group.anyFollower();
-            absent.kill();
+            ClusterNode stoppedNode = group.anyFollower();
+            stoppedNode.kill();
             int stored = writes.fill(group.leader(), "large", LargeWrites.VALUE);
             assertThat(stored).isBetween(60, 67);
             overwrite(writes, group.leader(), 10);
             fillMetadata(writes, group.leader());
-            absent.start();
-            writes.assertHolds(absent, "large", 1);
-            writes.fill(absent, "medium", "x".repeat(10_000));
-            writes.fill(absent, "small", "");
+            stoppedNode.start();
+            writes.assertHasKeys(stoppedNode, "large", 1);
+            writes.fill(stoppedNode, "medium", "x".repeat(10_000));
+            writes.fill(stoppedNode, "small", "");
 
             assertThat(group.nodes()).allMatch(ClusterNode::isRunning);
             group.nodes().forEach(ClusterNode::kill);
             group.start();
             for (ClusterNode node : group.nodes()) {
-                writes.assertHolds(node, "large", node.equals(absent) ? stored : 1);
+                writes.assertHasKeys(node, "large", node.equals(stoppedNode) ? stored : 1);
                 assertThat(writes.put(node, "more", "x".repeat(100)).status()).isEqualTo(507);
                 assertThat(writes.putWithId(node, "first", "reused")).isEqualTo(200);
             }
 
-            failsOver(group, servers);
-            assertThat(writes.send(absent, "DELETE", "/hraftd/key/large0", "", "")
+            assertFailsOver(group, servers);
+            assertThat(writes.send(stoppedNode, "DELETE", "/hraftd/key/large0", "", "")
                             .status())
                     .isEqualTo(200);
-            assertThat(writes.put(absent, "more", "x".repeat(100)).status()).isEqualTo(200);
+            assertThat(writes.put(stoppedNode, "more", "x".repeat(100)).status())
+                    .isEqualTo(200);
             assertThat(group.nodes()).allMatch(ClusterNode::isRunning);
         }
     }
@@ -96,22 +97,22 @@ class StoreLimitsIT {
             ClusterNode node = group.node(0);
             LargeWrites writes = new LargeWrites(group);
             node.start();
-            refusesOversizedWrites(writes, node);
-            refusesAReusedRequestId(writes, node);
+            assertRefusesOversizedWrites(writes, node);
+            assertRefusesReusedRequestId(writes, node);
             int stored = writes.fill(node, "large", LargeWrites.VALUE);
             overwrite(writes, node, 10);
 
             node.kill();
             node.start();
 
-            writes.assertHolds(node, "large", stored);
+            writes.assertHasKeys(node, "large", stored);
             assertThat(writes.put(node, "more", LargeWrites.VALUE).status()).isEqualTo(507);
-            refusesAReusedRequestId(writes, node);
+            assertRefusesReusedRequestId(writes, node);
         }
     }
 
     /** In UTF-16 the name passes the JSON parser's limit, which then counts characters. */
-    private static void refusesAnOverlongPolicyName(NodeGroup group) throws Exception {
+    private static void assertRefusesOverlongPolicyName(NodeGroup group) throws Exception {
         String path = "/api/v2/clusters/shop/policy";
         group.await(
                 "the cluster has an ID",
@@ -119,7 +120,7 @@ class StoreLimitsIT {
                         .request("PATCH", path, "Content-Type: application/json\r\n", "{\"settings\":{}}")
                         .filter(PlainHttp.Response::isOk)
                         .isPresent());
-        InetSocketAddress leader = group.leader().http();
+        InetSocketAddress leader = group.leader().httpAddress();
         HttpRequest request = HttpRequest.newBuilder(
                         URI.create("http://" + leader.getHostString() + ":" + leader.getPort() + path))
                 .version(HttpClient.Version.HTTP_1_1)
@@ -136,19 +137,19 @@ class StoreLimitsIT {
                 .isEqualTo(400);
     }
 
-    private static void refusesOversizedWrites(LargeWrites writes, ClusterNode node) {
+    private static void assertRefusesOversizedWrites(LargeWrites writes, ClusterNode node) {
         assertThat(writes.send(
                                 node,
                                 "POST",
                                 "/hraftd/key?ifValue=" + "v".repeat(15_000),
                                 "X-Request-Id: many\r\n",
-                                keys(20_000, ""))
+                                jsonWithKeys(20_000, ""))
                         .status())
                 .isEqualTo(413);
-        assertThat(writes.send(node, "POST", "/hraftd/key", "", keys(50_001, ""))
+        assertThat(writes.send(node, "POST", "/hraftd/key", "", jsonWithKeys(50_001, ""))
                         .status())
                 .isEqualTo(400);
-        assertThat(writes.send(node, "POST", "/hraftd/key", "", keys(3, LargeWrites.VALUE))
+        assertThat(writes.send(node, "POST", "/hraftd/key", "", jsonWithKeys(3, LargeWrites.VALUE))
                         .status())
                 .isEqualTo(400);
         assertThat(writes.put(node, "k".repeat(513), "").status()).isEqualTo(400);
@@ -158,13 +159,13 @@ class StoreLimitsIT {
                 .isEqualTo(400);
     }
 
-    private static String keys(int count, String value) {
+    private static String jsonWithKeys(int count, String value) {
         return IntStream.range(0, count)
                 .mapToObj(i -> "\"k" + i + "\":\"" + value + "\"")
                 .collect(Collectors.joining(",", "{", "}"));
     }
 
-    private static void refusesAReusedRequestId(LargeWrites writes, ClusterNode node) {
+    private static void assertRefusesReusedRequestId(LargeWrites writes, ClusterNode node) {
         assertThat(writes.putWithId(node, "first", "reused")).isEqualTo(200);
         assertThat(writes.putWithId(node, "second", "reused")).isEqualTo(409);
         assertThat(writes.putWithId(node, "first", "reused")).isEqualTo(200);
@@ -204,7 +205,7 @@ class StoreLimitsIT {
                 .contains("store-full");
     }
 
-    private static void failsOver(NodeGroup group, SandboxTopology servers) {
+    private static void assertFailsOver(NodeGroup group, SandboxTopology servers) {
         SandboxServer replica = servers.replicas().get(0);
         group.await(
                 "every node sees the replica below the primary",
@@ -232,7 +233,7 @@ class StoreLimitsIT {
         group.await(
                 primary + " is published",
                 () -> new KeyClient(group)
-                        .read(group.leader(), PUBLISHED)
+                        .read(group.leader(), PRIMARY_KV_KEY)
                         .equals(primary.key().toString()));
     }
 }

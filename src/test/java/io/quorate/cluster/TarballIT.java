@@ -24,7 +24,7 @@ class TarballIT {
     private static final String HOME = "/opt/with space/quorate";
 
     @Test
-    void threeNodesServeALibraryUserAcrossALeaderChangeAndFailOver(@TempDir Path project) throws IOException {
+    void tarballNodesFailOverAndServeTheClientLibraryAcrossALeaderChange(@TempDir Path project) throws IOException {
         try (PrivateRoot root = new PrivateRoot()) {
             root.unpack(HOME);
             root.run("root", "test ! -e '" + Path.of("pom.xml").toRealPath() + "'; ! command -v mvn javac");
@@ -42,13 +42,14 @@ class TarballIT {
                     TestServers.topology(ServerDistribution.MYSQL_8_0), "quorate-raft.conf.json", options)) {
                 NodeGroup group = cluster.group();
                 for (ClusterNode node : group.nodes()) {
-                    Files.createDirectories(node.data());
+                    Files.createDirectories(node.dataFolder());
                 }
-                root.share(group.node(0).data().resolve("../..").normalize(), "nobody");
+                root.share(group.node(0).dataFolder().resolve("../..").normalize(), "nobody");
                 cluster.start(ClusterNode::start);
                 String nodes = group.nodes().stream().map(TarballIT::url).collect(Collectors.joining(" "));
 
-                SandboxServer primary = PackagedFailover.killPrimary(cluster.servers(), group::logTails);
+                SandboxServer primary =
+                        PackagedFailover.killPrimaryAndAwaitFailover(cluster.servers(), group::logTails);
                 cluster.awaitRecovery(cluster.servers().primary(), primary);
                 assertThat(root.run("nobody", "'%s/bin/quorate-client' -U '%s' all-instances".formatted(HOME, nodes)))
                         .contains(primary.key().toString());
@@ -76,8 +77,8 @@ class TarballIT {
                     .isNotEmpty()
                     .allMatch(notices::contains);
         }
-        Path unknown = Files.copy(folder.resolve("lib/quorate-client.jar"), folder.resolve("unknown-1.jar"));
-        assertThat(Commands.succeeds("packaging/licenses/notices", unknown.toString()))
+        Path unknownJar = Files.copy(folder.resolve("lib/quorate-client.jar"), folder.resolve("unknown-1.jar"));
+        assertThat(Commands.succeeds("packaging/licenses/notices", unknownJar.toString()))
                 .isFalse();
     }
 
@@ -100,7 +101,8 @@ class TarballIT {
     }
 
     private static String url(ClusterNode node) {
-        return "http://" + node.http().getHostString() + ":" + node.http().getPort();
+        return "http://" + node.httpAddress().getHostString() + ":"
+                + node.httpAddress().getPort();
     }
 
     private static List<String> entries(String suffix) throws IOException {

@@ -23,14 +23,15 @@ class WebOnFollowerIT {
                         .start();
                 LoopbackNetwork network = new LoopbackNetwork(3);
                 NodeGroup group = NodeGroup.of(network, options(servers))) {
-            group.nodes().forEach(node -> node.file().set("DataCenter", NodeFile.text("dc" + node.number())));
+            group.nodes()
+                    .forEach(node -> node.file().set("DataCenter", NodeConfigFile.jsonString("dc" + node.number())));
             ClusterNode follower = group.start().others(group.leader()).get(0);
             WebUser user = new WebUser(browser);
-            browser.go("http://" + follower.http().getHostString() + ":"
-                    + follower.http().getPort() + "/");
+            browser.navigateTo("http://" + follower.httpAddress().getHostString() + ":"
+                    + follower.httpAddress().getPort() + "/");
 
             user.sees(".card.replica.ok");
-            user.choose(servers.replicas().get(0).key(), "restart-replica");
+            user.chooseMenuCommand(servers.replicas().get(0).key(), "restart-replica");
             user.runPlan();
             user.sees(".progress .ok", servers.replicas().get(0).key().toString());
             user.closeDialog();
@@ -40,7 +41,7 @@ class WebOnFollowerIT {
             servers.primary().kill();
             user.eventually(() -> assertThat(browser.texts("table[aria-label=votes] .failing"))
                     .hasSize(3));
-            user.inspect("nodes");
+            user.assertAccessible("nodes");
 
             user.click(".nodes section:nth-child(" + (follower.number() + 1) + ") [data-command=transfer]");
             user.save();
@@ -49,14 +50,14 @@ class WebOnFollowerIT {
     }
 
     private static NodeOptions options(SandboxTopology servers) {
-        return NodeOptions.classes()
-                .with("MySQLTopologyUser", NodeFile.text("quorate"))
-                .with("MySQLTopologyPassword", NodeFile.text("quorate"))
-                .with("MySQLHostnameResolveMethod", NodeFile.text("none"))
-                .with("FailureAgreement", NodeFile.text("quorum"))
+        return NodeOptions.fromClasspath()
+                .with("MySQLTopologyUser", NodeConfigFile.jsonString("quorate"))
+                .with("MySQLTopologyPassword", NodeConfigFile.jsonString("quorate"))
+                .with("MySQLHostnameResolveMethod", NodeConfigFile.jsonString("none"))
+                .with("FailureAgreement", NodeConfigFile.jsonString("quorum"))
                 .with("RaftElectionTimeoutMillis", "5000")
                 .with(
                         "DiscoverySeeds",
-                        NodeFile.list(List.of(servers.primary().key().toString())));
+                        NodeConfigFile.jsonArray(List.of(servers.primary().key().toString())));
     }
 }

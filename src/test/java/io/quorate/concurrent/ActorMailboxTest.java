@@ -18,7 +18,7 @@ class ActorMailboxTest {
     private final ActorTestKit kit = ActorTestKit.create(ManualTime.config());
     private final ManualTime time = ManualTime.get(kit.system());
     private final Mailbox mailbox = ActorMailbox.start(kit::spawn);
-    private final List<String> ran = new CopyOnWriteArrayList<>();
+    private final List<String> executed = new CopyOnWriteArrayList<>();
 
     @AfterEach
     void stop() {
@@ -37,28 +37,28 @@ class ActorMailboxTest {
 
     @Test
     void aFailedTaskStopsNeitherLaterTasksNorTimers() {
-        mailbox.repeat(SECOND, () -> ran.add("timer"));
+        mailbox.repeat(SECOND, () -> executed.add("timer"));
         mailbox.execute(() -> {
             throw new IllegalStateException("injected failure");
         });
-        mailbox.execute(() -> ran.add("task"));
+        mailbox.execute(() -> executed.add("task"));
 
         advanceOneSecond();
 
-        assertThat(ran).containsExactly("task", "timer");
+        assertThat(executed).containsExactly("task", "timer");
     }
 
     @Test
     void aTimerReplacesOnlyTheTimerWithTheSameKey() {
         mailbox.execute(() -> {
-            mailbox.schedule("a", SECOND, () -> ran.add("replaced"));
-            mailbox.schedule("b", SECOND, () -> ran.add("b"));
-            mailbox.schedule("a", SECOND, () -> ran.add("a"));
+            mailbox.schedule("a", SECOND, () -> executed.add("replaced"));
+            mailbox.schedule("b", SECOND, () -> executed.add("b"));
+            mailbox.schedule("a", SECOND, () -> executed.add("a"));
         });
 
         advanceOneSecond();
 
-        assertThat(ran).containsExactlyInAnyOrder("a", "b");
+        assertThat(executed).containsExactlyInAnyOrder("a", "b");
     }
 
     @Test
@@ -72,10 +72,10 @@ class ActorMailboxTest {
                         mailbox)
                 .join();
 
-        children.get(0).execute(() -> ran.add("stopped"));
-        children.get(1).execute(() -> ran.add("second"));
+        children.get(0).execute(() -> executed.add("stopped"));
+        children.get(1).execute(() -> executed.add("second"));
         drain(children.get(1));
 
-        assertThat(ran).containsExactly("second");
+        assertThat(executed).containsExactly("second");
     }
 }

@@ -33,12 +33,12 @@ class LowWakeupPoolTest {
     private final List<Throwable> uncaught = new ArrayList<>();
     private final LowWakeupPool pool = new LowWakeupPool(3, task -> {
         Thread thread = new Thread(task);
-        thread.setUncaughtExceptionHandler((where, failure) -> uncaught.add(failure));
+        thread.setUncaughtExceptionHandler((failedThread, failure) -> uncaught.add(failure));
         return thread;
     });
 
     @AfterEach
-    void end() throws InterruptedException {
+    void shutDownPool() throws InterruptedException {
         pool.shutdown();
         assertThat(pool.awaitTermination(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
     }
@@ -135,18 +135,18 @@ class LowWakeupPoolTest {
         // One task blocks through Scala's Await, which permits a third thread. The other task just keeps its thread
         // busy.
         CompletableFuture<String> answer = new CompletableFuture<>();
-        CountDownLatch working = new CountDownLatch(1);
-        CountDownLatch worked = new CountDownLatch(1);
+        CountDownLatch busyTaskStarted = new CountDownLatch(1);
+        CountDownLatch releaseBusyTask = new CountDownLatch(1);
         AtomicReference<Thread> waiter = new AtomicReference<>();
         twoThreadPool.execute(() -> {
             waiter.set(Thread.currentThread());
             twoThreadPool.execute(() -> {
-                working.countDown();
-                await(worked);
+                busyTaskStarted.countDown();
+                await(releaseBusyTask);
             });
             result(FutureConverters.asScala(answer));
         });
-        await(working);
+        await(busyTaskStarted);
         CountDownLatch first = new CountDownLatch(1);
         CountDownLatch second = new CountDownLatch(1);
         Thread submitter = new Thread(() -> twoThreadPool.execute(first::countDown));
@@ -159,7 +159,7 @@ class LowWakeupPoolTest {
             twoThreadPool.execute(second::countDown);
         }
         await(second);
-        worked.countDown();
+        releaseBusyTask.countDown();
         twoThreadPool.shutdown();
     }
 
@@ -168,19 +168,19 @@ class LowWakeupPoolTest {
      */
     private static void startBothThreads(LowWakeupPool twoThreadPool) {
         Set<Thread> threads = ConcurrentHashMap.newKeySet();
-        CountDownLatch both = new CountDownLatch(2);
-        AtomicBoolean over = new AtomicBoolean();
+        CountDownLatch bothStarted = new CountDownLatch(2);
+        AtomicBoolean stopSpinning = new AtomicBoolean();
         for (int i = 0; i < 2; i++) {
             twoThreadPool.execute(() -> {
                 threads.add(Thread.currentThread());
-                both.countDown();
-                while (!over.get()) {
+                bothStarted.countDown();
+                while (!stopSpinning.get()) {
                     Thread.onSpinWait();
                 }
             });
         }
-        await(both);
-        over.set(true);
+        await(bothStarted);
+        stopSpinning.set(true);
         threads.forEach(thread -> await(thread, Thread.State.WAITING));
     }
 
@@ -196,27 +196,27 @@ class LowWakeupPoolTest {
 
     @Test
     void aFailedThreadStartDoesNotBlockLaterTasks() {
-        AtomicBoolean isFull = new AtomicBoolean();
+        AtomicBoolean failsThreadCreation = new AtomicBoolean();
         LowWakeupPool failingPool = new LowWakeupPool(2, task -> {
-            if (isFull.get()) {
+            if (failsThreadCreation.get()) {
                 throw new OutOfMemoryError("injected failure");
             }
             return new Thread(task);
         });
-        CountDownLatch held = new CountDownLatch(1);
-        CountDownLatch begun = new CountDownLatch(1);
+        CountDownLatch release = new CountDownLatch(1);
+        CountDownLatch started = new CountDownLatch(1);
         failingPool.execute(() -> {
-            begun.countDown();
-            await(held);
+            started.countDown();
+            await(release);
         });
-        await(begun);
-        isFull.set(true);
+        await(started);
+        failsThreadCreation.set(true);
         assertThatThrownBy(() -> failingPool.execute(() -> {})).isInstanceOf(OutOfMemoryError.class);
-        isFull.set(false);
+        failsThreadCreation.set(false);
         CountDownLatch later = new CountDownLatch(1);
         failingPool.execute(later::countDown);
         await(later);
-        held.countDown();
+        release.countDown();
         failingPool.shutdown();
     }
 
@@ -224,28 +224,28 @@ class LowWakeupPoolTest {
     void everyExternalAndNestedTaskRunsExactlyOnce() {
         long seed = TestSeed.get();
         Random random = new Random(seed);
-        int outside = 20_000;
-        AtomicInteger ran = new AtomicInteger();
-        int[] children = random.ints(outside, 0, 4).toArray();
-        int expected = outside;
-        for (int more : children) {
-            expected += more;
+        int externalTasks = 20_000;
+        AtomicInteger executed = new AtomicInteger();
+        int[] children = random.ints(externalTasks, 0, 4).toArray();
+        int expected = externalTasks;
+        for (int nestedTasks : children) {
+            expected += nestedTasks;
         }
         CountDownLatch done = new CountDownLatch(expected);
-        for (int more : children) {
+        for (int nestedTasks : children) {
             pool.execute(() -> {
-                for (int i = 0; i < more; i++) {
-                    pool.execute(() -> count(ran, done));
+                for (int i = 0; i < nestedTasks; i++) {
+                    pool.execute(() -> count(executed, done));
                 }
-                count(ran, done);
+                count(executed, done);
             });
         }
         await(done);
-        assertThat(ran).as("seed %d", seed).hasValue(expected);
+        assertThat(executed).as("seed %d", seed).hasValue(expected);
     }
 
-    private static void count(AtomicInteger ran, CountDownLatch done) {
-        ran.incrementAndGet();
+    private static void count(AtomicInteger executed, CountDownLatch done) {
+        executed.incrementAndGet();
         done.countDown();
     }
 
@@ -294,21 +294,22 @@ class LowWakeupPoolTest {
     @Test
     void shutdownRunsQueuedTasksAndRejectsNewTasks() throws InterruptedException {
         CountDownLatch added = new CountDownLatch(1);
-        CountDownLatch held = new CountDownLatch(1);
-        AtomicInteger ran = new AtomicInteger();
+        CountDownLatch release = new CountDownLatch(1);
+        AtomicInteger executed = new AtomicInteger();
         pool.execute(() -> {
             for (int i = 0; i < 10; i++) {
-                pool.execute(ran::incrementAndGet);
+                pool.execute(executed::incrementAndGet);
             }
             added.countDown();
-            await(held);
+            await(release);
         });
         await(added);
         pool.shutdown();
-        held.countDown();
+        release.countDown();
         assertThat(pool.awaitTermination(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
-        assertThat(ran).hasValue(10);
-        assertThatThrownBy(() -> pool.execute(ran::incrementAndGet)).isInstanceOf(RejectedExecutionException.class);
+        assertThat(executed).hasValue(10);
+        assertThatThrownBy(() -> pool.execute(executed::incrementAndGet))
+                .isInstanceOf(RejectedExecutionException.class);
     }
 
     @Test

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class YieldingExecutorTest {
     @Test
-    void otherWorkOvertakesABacklogThatKeepsItsOrder() {
+    void yieldsToOtherWorkAndRunsItsOwnTasksInOrder() {
         Deque<Runnable> shared = new ArrayDeque<>();
         List<Integer> done = new ArrayList<>();
         YieldingExecutor executor = new YieldingExecutor(shared::add);

@@ -81,12 +81,13 @@ class CheckConfigTest {
     @Test
     void acceptsTheSameConfigOptionsAsTheServer() {
         files.write("a.json", "{" + VALID_SETTINGS + "}").write("b.json", "{\"Debug\": 1}");
-        String good =
+        String validFile =
                 files.configEnvironment().workingDirectory().resolve("a.json").toString();
-        String bad =
+        String invalidFile =
                 files.configEnvironment().workingDirectory().resolve("b.json").toString();
-        assertThat(Main.execute(List.of("check-config", "--config", good))).isZero();
-        assertThat(Main.execute(List.of("check-config", "-c", good, bad))).isOne();
+        assertThat(Main.execute(List.of("check-config", "--config", validFile))).isZero();
+        assertThat(Main.execute(List.of("check-config", "-c", validFile, invalidFile)))
+                .isOne();
     }
 
     @Test

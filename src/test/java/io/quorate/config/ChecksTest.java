@@ -99,10 +99,10 @@ class ChecksTest {
     @ParameterizedTest
     @CsvSource({"FailureAgreement, quorum", "ProbeAssignment, shared"})
     void aSettingForRaftIsRefusedOnASharedBackendButNotOnASingleNode(String key, String value) {
-        String start = "{\"" + key + "\": \"" + value + "\", \"LogMode\": ";
-        assertThat(files.loadText(start + "\"shared\"}").errors())
+        String jsonPrefix = "{\"" + key + "\": \"" + value + "\", \"LogMode\": ";
+        assertThat(files.loadText(jsonPrefix + "\"shared\"}").errors())
                 .anyMatch(error -> error.key().equals(Optional.of(key)));
-        assertThat(files.loadText(start + "\"single\"}").errors()).isEmpty();
+        assertThat(files.loadText(jsonPrefix + "\"single\"}").errors()).isEmpty();
     }
 
     @Test

@@ -182,7 +182,7 @@ class ConfigurationLoaderTest {
     }
 
     @Test
-    void aWrongTypeNamesFileLineKeyValueAndExpectation() {
+    void typeErrorNamesTheFileLineKeyValueAndExpectedType() {
         assertThat(files.errors("{\n\n  \"InstancePollSeconds\": \"five\"\n}"))
                 .containsExactly(
                         "a.json:3: error: InstancePollSeconds is \"five\"; expected a whole number of 1 or more,"
@@ -262,7 +262,7 @@ class ConfigurationLoaderTest {
     }
 
     @Test
-    void aHam4dbKeySelectsItsDialectUnlessOneIsGiven() {
+    void aHam4dbKeySelectsTheHam4dbDialectUnlessApiDialectIsSet() {
         assertThat(List.of(
                         "{}", "{\"AutoDiscover\": true}", "{\"AutoDiscover\": true, \"APIDialect\": \"orchestrator\"}"))
                 .map(text -> files.loadValid(text).get(ProcessKeys.API_DIALECT))

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class CredentialsFileTest {
 
-    private static final String TOPOLOGY =
+    private static final String CONFIG_JSON =
             "{\"MySQLTopologyCredentialsConfigFile\": \"my.cnf\", \"MySQLTopologyUser\": \"json\"}";
 
     private final ConfigFiles files;
@@ -22,14 +22,14 @@ class CredentialsFileTest {
 
     private String password(String line) {
         files.write("my.cnf", "[client]\n" + line + "\n");
-        return files.loadValid(TOPOLOGY)
+        return files.loadValid(CONFIG_JSON)
                 .get(TopologyKeys.MYSQL_TOPOLOGY_PASSWORD)
                 .reveal();
     }
 
     private String error(String content) {
         files.write("my.cnf", content);
-        return String.join("\n", files.errors(TOPOLOGY));
+        return String.join("\n", files.errors(CONFIG_JSON));
     }
 
     @Test
@@ -47,7 +47,7 @@ class CredentialsFileTest {
                 [mysqldump]
                 password = other
                 """);
-        Configuration configuration = files.loadValid(TOPOLOGY);
+        Configuration configuration = files.loadValid(CONFIG_JSON);
         assertThat(configuration.get(TopologyKeys.MYSQL_TOPOLOGY_USER)).isEqualTo("someone");
         assertThat(configuration.get(TopologyKeys.MYSQL_TOPOLOGY_PASSWORD).reveal())
                 .isEqualTo("p w");

@@ -31,19 +31,20 @@ public final class FullSample {
     public static String text() {
         StringBuilder text = new StringBuilder(HEADER);
         for (Area area : Catalogue.areas()) {
-            List<Key<?>> current = area.keys().stream().filter(Key::isCurrent).toList();
-            List<Key<?>> others =
+            List<Key<?>> currentKeys =
+                    area.keys().stream().filter(Key::isCurrent).toList();
+            List<Key<?>> nonCurrentKeys =
                     area.keys().stream().filter(key -> !key.isCurrent()).toList();
             text.append("\n  // ---- ").append(area.title()).append(" ----\n");
-            current.forEach(key -> appendCurrent(text, key));
-            others.forEach(key -> appendComment(text, key));
+            currentKeys.forEach(key -> appendCurrent(text, key));
+            nonCurrentKeys.forEach(key -> appendComment(text, key));
         }
         return text.append("}\n").toString();
     }
 
     private static void appendCurrent(StringBuilder text, Key<?> key) {
         text.append('\n');
-        wrapped(explanation(key))
+        wrapLines(explanation(key))
                 .forEach(line -> text.append("  // ").append(line).append('\n'));
         text.append("  \"").append(key.name()).append("\": ").append(json(key)).append(",\n");
     }
@@ -60,7 +61,7 @@ public final class FullSample {
         String reason = key.status() instanceof Status.NoEffect noEffect
                 ? "No effect. " + noEffect.reason()
                 : key.description();
-        wrapped("(" + key.name() + ") " + reason)
+        wrapLines("(" + key.name() + ") " + reason)
                 .forEach(line -> text.append("  // ").append(line).append('\n'));
     }
 
@@ -79,7 +80,7 @@ public final class FullSample {
         }
     }
 
-    private static List<String> wrapped(String text) {
+    private static List<String> wrapLines(String text) {
         List<String> lines = new ArrayList<>();
         StringBuilder line = new StringBuilder();
         for (String word : text.split(" ")) {

@@ -32,11 +32,11 @@ class GeneratedFilesTest {
     void referenceTablesMatchTheCatalogue() throws IOException {
         String page = Files.readString(PAGE);
         int start = page.indexOf(FIRST_TABLE);
-        String head = start < 0 ? page : page.substring(0, start);
+        String introduction = start < 0 ? page : page.substring(0, start);
         if (Boolean.getBoolean("quorate.write")) {
-            Files.writeString(PAGE, head + ReferenceTable.markdown());
+            Files.writeString(PAGE, introduction + ReferenceTable.markdown());
         }
-        assertThat(Files.readString(PAGE)).isEqualTo(head + ReferenceTable.markdown());
+        assertThat(Files.readString(PAGE)).isEqualTo(introduction + ReferenceTable.markdown());
     }
 
     @Test

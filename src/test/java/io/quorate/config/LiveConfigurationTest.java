@@ -14,55 +14,55 @@ class LiveConfigurationTest {
 
     private final ConfigFiles files;
     private final LiveConfiguration live;
-    private String text = "{\"MySQLTopologyUser\": \"a\", \"ListenAddress\": \":1\"}";
-    private int changes;
+    private String configText = "{\"MySQLTopologyUser\": \"a\", \"ListenAddress\": \":1\"}";
+    private int changeCount;
 
     LiveConfigurationTest(@TempDir Path directory) {
         files = new ConfigFiles(directory);
-        live = new LiveConfiguration(files.loadValid(text), () -> files.loadText(text));
-        live.onChange(() -> changes++);
+        live = new LiveConfiguration(files.loadValid(configText), () -> files.loadText(configText));
+        live.onChange(() -> changeCount++);
     }
 
     @Test
     void reloadRebuildsPartsFromReloadableKeysOnly() {
         Supplier<String> user =
                 live.part(c -> c.get(TopologyKeys.MYSQL_TOPOLOGY_USER) + " at " + c.get(ProcessKeys.LISTEN_ADDRESS));
-        text = "{\"MySQLTopologyUser\": \"b\", \"ListenAddress\": \":2\"}";
+        configText = "{\"MySQLTopologyUser\": \"b\", \"ListenAddress\": \":2\"}";
         live.reload(Optional.empty());
 
         assertThat(user.get()).isEqualTo("b at :1");
         assertThat(live.current().get(TopologyKeys.MYSQL_TOPOLOGY_USER)).isEqualTo("b");
-        assertThat(changes).isEqualTo(1);
+        assertThat(changeCount).isEqualTo(1);
     }
 
     @Test
     void aBadFileChangesNothing() {
         Supplier<String> user = live.part(c -> c.get(TopologyKeys.MYSQL_TOPOLOGY_USER));
-        text = "{\"MySQLTopologyUser\": 5}";
+        configText = "{\"MySQLTopologyUser\": 5}";
 
         assertThat(live.reload(Optional.empty())).isInstanceOf(Reconfiguration.Refused.class);
         assertThat(user.get()).isEqualTo("a");
-        assertThat(changes).isZero();
+        assertThat(changeCount).isZero();
     }
 
     /** A part can fail to build, for example a webhook whose CA file is missing. A reload is all or nothing. */
     @Test
     void partThatFailsToBuildRejectsTheWholeReload() {
         Supplier<String> user = live.part(c -> c.get(TopologyKeys.MYSQL_TOPOLOGY_USER));
-        Supplier<String> strict = live.part(c -> {
+        Supplier<String> failingPart = live.part(c -> {
             if (c.get(TopologyKeys.MYSQL_TOPOLOGY_USER).equals("b")) {
                 throw new IllegalArgumentException("b is nobody");
             }
             return "fine";
         });
-        text = "{\"MySQLTopologyUser\": \"b\"}";
+        configText = "{\"MySQLTopologyUser\": \"b\"}";
         Reconfiguration outcome = live.reload(Optional.empty());
 
         assertThat(((Reconfiguration.Refused) outcome).findings())
                 .extracting(Finding::toString)
                 .containsExactly("error: b is nobody");
         assertThat(user.get()).isEqualTo("a");
-        assertThat(strict.get()).isEqualTo("fine");
+        assertThat(failingPart.get()).isEqualTo("fine");
         assertThat(live.current().get(TopologyKeys.MYSQL_TOPOLOGY_USER)).isEqualTo("a");
     }
 
@@ -74,6 +74,6 @@ class LiveConfigurationTest {
         live.reload(Optional.empty());
 
         assertThat(part.get()).isNotSameAs(before);
-        assertThat(changes).isEqualTo(1);
+        assertThat(changeCount).isEqualTo(1);
     }
 }

@@ -27,7 +27,7 @@ class MappingTest {
     private ConfigFiles files;
 
     @BeforeEach
-    void open() {
+    void createConfigFiles() {
         files = new ConfigFiles(folder);
     }
 

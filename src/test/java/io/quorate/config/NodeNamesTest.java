@@ -33,14 +33,14 @@ class NodeNamesTest {
             "six", "fd00::1",
             "debian", "127.0.1.1",
             "localhost", "127.0.0.1"));
-    private final List<String> lookedUp = new ArrayList<>();
+    private final List<String> lookedUpHosts = new ArrayList<>();
 
     @TempDir
     private Path folder;
 
     private ConfigEnvironment configEnvironment() {
         return new ConfigEnvironment(folder, folder, Map.of(), host -> {
-            lookedUp.add(host);
+            lookedUpHosts.add(host);
             if (!dns.containsKey(host)) {
                 return CompletableFuture.failedFuture(new UnknownHostException(host));
             }
@@ -51,12 +51,12 @@ class NodeNamesTest {
         });
     }
 
-    /** @param more further keys, with backticks for quotes */
-    private Configuration load(String bind, String nodes, String more) throws IOException {
+    /** @param extraKeys further keys, with backticks for quotes */
+    private Configuration load(String bind, String nodes, String extraKeys) throws IOException {
         Path file = Files.writeString(
                 folder.resolve("a.json"),
                 "{%s`RaftEnabled`: true, `RaftDataDir`: `%s`, `RaftBind`: `%s`, `RaftNodes`: [`%s`]}"
-                        .formatted(more.isEmpty() ? "" : more + ",", folder, bind, nodes.replace(" ", "`,`"))
+                        .formatted(extraKeys.isEmpty() ? "" : extraKeys + ",", folder, bind, nodes.replace(" ", "`,`"))
                         .replace('`', '"'));
         LoadResult result = new ConfigurationLoader(configEnvironment()).load(file);
         return result.configuration().orElseThrow(() -> new AssertionError(result.findings()));
@@ -69,13 +69,14 @@ class NodeNamesTest {
             10.0.0.1:1 | x@a:1 y@b:1 z@c:1| `NodeId`: `x`  | x@10.0.0.1:1 y@10.0.0.2:1 z@10.0.0.3:1
             127.0.0.1  | localhost        | ''             | 127.0.0.1:10008
             """)
-    void aNodeWithAnIpAddressUsesTheAddressesOfTheListedNames(String bind, String nodes, String more, String expected)
-            throws IOException {
-        Configuration c = load(bind, nodes, more);
+    void aNodeWithAnIpAddressUsesTheAddressesOfTheListedNames(
+            String bind, String nodes, String extraKeys, String expected) throws IOException {
+        Configuration configuration = load(bind, nodes, extraKeys);
 
-        assertThat(c.get(RaftKeys.RAFT_NODES)).containsExactly(expected.split(" "));
-        assertThat(ToRaft.settings(c).nodes()).anyMatch(peer -> peer.id().text().equals(c.get(RaftKeys.NODE_ID)));
-        assertThat(NodeNames.atStart(c, configEnvironment())).isEmpty();
+        assertThat(configuration.get(RaftKeys.RAFT_NODES)).containsExactly(expected.split(" "));
+        assertThat(ToRaft.settings(configuration).nodes())
+                .anyMatch(peer -> peer.id().text().equals(configuration.get(RaftKeys.NODE_ID)));
+        assertThat(NodeNames.atStart(configuration, configEnvironment())).isEmpty();
     }
 
     @ParameterizedTest
@@ -91,19 +92,22 @@ class NodeNamesTest {
             10.0.0.1  | unknown other third  | RaftNodes     | 10.0.0.1:10008
             debian    | debian b c           | RaftBind      | 127.0.1.1
             """)
-    void anUnreachableNodeIsRefusedAtItsFirstStartOnly(String bind, String nodes, String key, String named)
-            throws IOException {
-        Configuration c = load(bind, nodes, "");
+    void unusableNodeAddressIsAnErrorAtFirstStartAndAWarningLater(
+            String bind, String nodes, String key, String expectedInMessage) throws IOException {
+        Configuration configuration = load(bind, nodes, "");
 
-        assertThat(c.get(RaftKeys.RAFT_NODES)).containsExactly(nodes.split(" "));
-        assertThat(NodeNames.atStart(c, configEnvironment())).singleElement().satisfies(finding -> {
-            assertThat(finding.isError()).isTrue();
-            assertThat(finding.key()).contains(key);
-            assertThat(finding.toString()).contains(named);
-        });
+        assertThat(configuration.get(RaftKeys.RAFT_NODES)).containsExactly(nodes.split(" "));
+        assertThat(NodeNames.atStart(configuration, configEnvironment()))
+                .singleElement()
+                .satisfies(finding -> {
+                    assertThat(finding.isError()).isTrue();
+                    assertThat(finding.key()).contains(key);
+                    assertThat(finding.toString()).contains(expectedInMessage);
+                });
 
-        Files.createFile(ToRaft.folder(c).resolve("raft-" + ToRaft.settings(c).logName() + ".marker"));
-        assertThat(NodeNames.atStart(c, configEnvironment()))
+        Files.createFile(ToRaft.folder(configuration)
+                .resolve("raft-" + ToRaft.settings(configuration).logName() + ".marker"));
+        assertThat(NodeNames.atStart(configuration, configEnvironment()))
                 .extracting(Finding::severity)
                 .containsExactly(Severity.WARNING);
     }
@@ -118,22 +122,24 @@ class NodeNamesTest {
             0.0.0.0   | debian b c               | `RaftAdvertise`: `debian`
             10.0.0.1  | a b c                    | `RaftJoin`: [`b:3000`]
             """)
-    void otherConfigurationsStartAsWritten(String bind, String nodes, String more) throws IOException {
-        Configuration c = load(bind, nodes, more);
+    void usableNodeListsAreAcceptedUnchanged(String bind, String nodes, String extraKeys) throws IOException {
+        Configuration configuration = load(bind, nodes, extraKeys);
 
-        assertThat(c.get(RaftKeys.RAFT_NODES)).containsExactly(nodes.split(" "));
-        assertThat(NodeNames.atStart(c, configEnvironment())).noneMatch(Finding::isError);
+        assertThat(configuration.get(RaftKeys.RAFT_NODES)).containsExactly(nodes.split(" "));
+        assertThat(NodeNames.atStart(configuration, configEnvironment())).noneMatch(Finding::isError);
     }
 
     @Test
-    void withTlsTheNamesStayBecauseCertificatesAreCheckedAgainstThem() throws IOException {
-        Configuration c = load(
+    void keepsHostNamesWithTlsBecauseCertificatesAreCheckedAgainstThem() throws IOException {
+        Configuration configuration = load(
                 "10.0.0.1",
                 "a b c",
                 "`RaftTLSEnabled`: true, `SSLCertFile`: `c`, `SSLPrivateKeyFile`: `k`, `SSLCAFile`: `ca`");
 
-        assertThat(c.get(RaftKeys.RAFT_NODES)).containsExactly("a", "b", "c");
-        assertThat(NodeNames.atStart(c, configEnvironment())).singleElement().matches(Finding::isError);
+        assertThat(configuration.get(RaftKeys.RAFT_NODES)).containsExactly("a", "b", "c");
+        assertThat(NodeNames.atStart(configuration, configEnvironment()))
+                .singleElement()
+                .matches(Finding::isError);
     }
 
     @Test
@@ -149,6 +155,6 @@ class NodeNamesTest {
         load("a", "a b c", "");
         load("10.0.0.1", "10.0.0.1 b c", "");
 
-        assertThat(lookedUp).isEmpty();
+        assertThat(lookedUpHosts).isEmpty();
     }
 }

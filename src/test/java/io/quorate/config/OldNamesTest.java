@@ -100,7 +100,7 @@ class OldNamesTest {
     }
 
     @Test
-    void theDowntimeOfLostServersIsHonoured() {
+    void readsTheDowntimeDurationForLostServers() {
         Key<Integer> key = RecoveryKeys.MASTER_FAILOVER_LOST_INSTANCES_DOWNTIME_MINUTES;
         assertThat(files.loadValid("{}").duration(key)).isEqualTo(Duration.ofDays(365));
         assertThat(files.loadValid("{\"MasterFailoverLostInstancesDowntimeMinutes\": 30}")

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Files that orchestrator accepts. */
 class OrchestratorFilesTest {
 
-    private static final String CREDENTIALS = "{\"MySQLTopologyCredentialsConfigFile\": \"my.cnf\"}";
+    private static final String CONFIG_WITH_CREDENTIALS_FILE = "{\"MySQLTopologyCredentialsConfigFile\": \"my.cnf\"}";
 
     private final ConfigFiles files;
 
@@ -41,7 +41,7 @@ class OrchestratorFilesTest {
         "DetachLostSlavesAfterMasterFailover, true",
         "DetachLostSlavesAfterMasterFailover, false"
     })
-    void trueWinsBetweenTheOldAndTheNewNameOfAFlag(String oldName, boolean oldValue) {
+    void flagIsTrueIfEitherItsOldOrItsNewNameIsTrue(String oldName, boolean oldValue) {
         String newName = oldName.replace("Slave", "Replica");
         String text = "{\"%s\": %s, \"%s\": %s}".formatted(oldName, oldValue, newName, !oldValue);
         assertThat(files.loadValid(text).get(Catalogue.get(newName))).isEqualTo(true);
@@ -63,9 +63,10 @@ class OrchestratorFilesTest {
     @Test
     void ignoresAByteOrderMarkInCredentialsAndSecretFiles() {
         files.write("my.cnf", "\uFEFF[client]\r\nuser=u\r\npassword=pw\r\n").write("secret", "\uFEFFpw\r\n");
-        assertThat(files.loadValid(CREDENTIALS).get(TopologyKeys.MYSQL_TOPOLOGY_USER))
+        assertThat(files.loadValid(CONFIG_WITH_CREDENTIALS_FILE).get(TopologyKeys.MYSQL_TOPOLOGY_USER))
                 .isEqualTo("u");
-        for (String text : new String[] {CREDENTIALS, "{\"MySQLTopologyPassword\": \"${file:secret}\"}"}) {
+        for (String text :
+                new String[] {CONFIG_WITH_CREDENTIALS_FILE, "{\"MySQLTopologyPassword\": \"${file:secret}\"}"}) {
             assertThat(files.loadValid(text)
                             .get(TopologyKeys.MYSQL_TOPOLOGY_PASSWORD)
                             .reveal())
@@ -77,7 +78,7 @@ class OrchestratorFilesTest {
     @ValueSource(strings = {";hunter2", "#hunter2", " ;hunter2"})
     void aPasswordThatReadsAsACommentIsReported(String password) {
         files.write("my.cnf", "[client]\nuser=u\npassword=" + password);
-        for (String text : new String[] {CREDENTIALS, "{\"CredentialSets\": {\"a\": \"my.cnf\"}}"}) {
+        for (String text : new String[] {CONFIG_WITH_CREDENTIALS_FILE, "{\"CredentialSets\": {\"a\": \"my.cnf\"}}"}) {
             assertThat(files.warnings(text))
                     .singleElement()
                     .asString()
@@ -95,7 +96,7 @@ class OrchestratorFilesTest {
     }
 
     @Test
-    void everyAcceptedNumberCanBeUsed() {
+    void settingsCanBeBuiltFromEveryAcceptedBoundaryValue() {
         assertSoftly(softly -> {
             for (Key<?> key : Catalogue.keys()) {
                 if (key.type() == KeyType.INTEGER && key.isImplemented()) {

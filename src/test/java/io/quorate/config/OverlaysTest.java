@@ -27,42 +27,42 @@ class OverlaysTest {
     }
 
     private LiveConfiguration start(String json) {
-        String main = write("conf/main.json", json);
-        return new LiveConfiguration(files.load(main).configuration().orElseThrow(), () -> files.load(main));
+        String mainFile = write("conf/main.json", json);
+        return new LiveConfiguration(files.load(mainFile).configuration().orElseThrow(), () -> files.load(mainFile));
     }
 
-    private static String state(LiveConfiguration live) {
+    private static String userAndSuperReadOnly(LiveConfiguration live) {
         return live.current().get(TopologyKeys.MYSQL_TOPOLOGY_USER) + " "
                 + live.current().get(TopologyKeys.USE_SUPER_READ_ONLY);
     }
 
     @Test
-    void aPlainReloadRevertsOnlyWhatTheRegularFilesSet() throws IOException {
+    void reloadWithoutAnOverlayRevertsOnlyKeysThatTheRegularFilesSet() throws IOException {
         LiveConfiguration live = start("{'MySQLTopologyUser': 'a'}");
         String overlay = write("conf/more/x.json", "{'MySQLTopologyUser': 'b', 'UseSuperReadOnly': true}");
         live.reload(Optional.of(overlay));
-        assertThat(state(live)).isEqualTo("b true");
+        assertThat(userAndSuperReadOnly(live)).isEqualTo("b true");
 
         Files.delete(Path.of(overlay));
         live.reload(Optional.empty());
-        assertThat(state(live)).isEqualTo("a true");
+        assertThat(userAndSuperReadOnly(live)).isEqualTo("a true");
 
         write("conf/main.json", "{}");
         live.reload(Optional.empty());
-        assertThat(state(live)).isEqualTo(" true");
+        assertThat(userAndSuperReadOnly(live)).isEqualTo(" true");
     }
 
     @Test
-    void aRefusedOverlayLeavesNothingBehind() {
+    void aRefusedOverlayDoesNotAffectLaterReloads() {
         LiveConfiguration live = start("{'MySQLTopologyUser': 'a'}");
         assertThat(live.reload(Optional.of(write("conf/x.json", "{'UseSuperReadOnly': true, 'Debug': 5}"))))
                 .isInstanceOf(Reconfiguration.Refused.class);
         assertThat(live.reload(Optional.empty())).isInstanceOf(Reconfiguration.Accepted.class);
-        assertThat(state(live)).isEqualTo("a false");
+        assertThat(userAndSuperReadOnly(live)).isEqualTo("a false");
     }
 
     @Test
-    void onlyJsonFilesUnderTheDirectoriesAreRead() throws IOException {
+    void overlayMustBeAJsonFileInAnAllowedDirectory() throws IOException {
         LiveConfiguration live = start("{}");
         String outside = write("conf2/x.json", "{}");
         Path link = Files.createSymbolicLink(directory.resolve("conf/link.json"), Path.of(outside));

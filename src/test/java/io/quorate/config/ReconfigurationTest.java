@@ -20,7 +20,7 @@ class ReconfigurationTest {
         files = new ConfigFiles(directory);
     }
 
-    private Accepted accepted(Configuration running, String text) {
+    private Accepted reloadExpectingAcceptance(Configuration running, String text) {
         return (Accepted) Reconfiguration.of(running, files.loadText(text));
     }
 
@@ -36,7 +36,8 @@ class ReconfigurationTest {
     @Test
     void reportsAppliedKeysAndKeysThatNeedARestart() {
         Configuration running = files.loadValid("{\"ListenAddress\": \":1\", \"MySQLTopologyUser\": \"a\"}");
-        Accepted outcome = accepted(running, "{\"ListenAddress\": \":2\", \"MySQLTopologyUser\": \"b\"}");
+        Accepted outcome =
+                reloadExpectingAcceptance(running, "{\"ListenAddress\": \":2\", \"MySQLTopologyUser\": \"b\"}");
         assertThat(outcome.effective()).containsExactly("MySQLTopologyUser");
         assertThat(outcome.needRestart()).containsExactly("ListenAddress");
         assertThat(outcome.next().get(TopologyKeys.MYSQL_TOPOLOGY_USER)).isEqualTo("b");
@@ -44,19 +45,21 @@ class ReconfigurationTest {
     }
 
     @Test
-    void aPendingRestartIsNamedAgainByTheNextReload() {
+    void nextReloadStillReportsAKeyThatNeedsARestart() {
         Configuration running = files.loadValid("{\"ListenAddress\": \":1\"}");
-        Accepted first = accepted(running, "{\"ListenAddress\": \":2\"}");
-        assertThat(accepted(first.next(), "{\"ListenAddress\": \":2\"}").needRestart())
+        Accepted first = reloadExpectingAcceptance(running, "{\"ListenAddress\": \":2\"}");
+        assertThat(reloadExpectingAcceptance(first.next(), "{\"ListenAddress\": \":2\"}")
+                        .needRestart())
                 .containsExactly("ListenAddress");
-        assertThat(accepted(first.next(), "{\"ListenAddress\": \":1\"}").needRestart())
+        assertThat(reloadExpectingAcceptance(first.next(), "{\"ListenAddress\": \":1\"}")
+                        .needRestart())
                 .isEmpty();
     }
 
     @Test
     void deletedKeyRevertsToItsDefault() {
         Configuration running = files.loadValid("{\"UnseenInstanceForgetHours\": 5, \"PowerAuthUsers\": [\"a\"]}");
-        Accepted outcome = accepted(running, "{}");
+        Accepted outcome = reloadExpectingAcceptance(running, "{}");
         assertThat(outcome.effective()).containsExactlyInAnyOrder("UnseenInstanceForgetHours", "PowerAuthUsers");
         assertThat(outcome.next().get(DiscoveryKeys.UNSEEN_INSTANCE_FORGET_HOURS))
                 .isEqualTo(240);
@@ -66,16 +69,18 @@ class ReconfigurationTest {
     @Test
     void aNewPasswordIsAChange() {
         Configuration running = files.loadValid("{\"MySQLTopologyPassword\": \"a\"}");
-        assertThat(accepted(running, "{\"MySQLTopologyPassword\": \"b\"}").effective())
+        assertThat(reloadExpectingAcceptance(running, "{\"MySQLTopologyPassword\": \"b\"}")
+                        .effective())
                 .containsExactly("MySQLTopologyPassword");
-        assertThat(accepted(running, "{\"MySQLTopologyPassword\": \"a\"}").effective())
+        assertThat(reloadExpectingAcceptance(running, "{\"MySQLTopologyPassword\": \"a\"}")
+                        .effective())
                 .isEmpty();
     }
 
     @Test
     void theSameFileChangesNothing() {
         String text = "{\"RaftBind\": \"a\", \"RecoveryPeriodBlockMinutes\": 5}";
-        Accepted outcome = accepted(files.loadValid(text), text);
+        Accepted outcome = reloadExpectingAcceptance(files.loadValid(text), text);
         assertThat(outcome.effective()).isEmpty();
         assertThat(outcome.needRestart()).isEmpty();
     }

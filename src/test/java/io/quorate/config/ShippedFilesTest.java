@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The configuration files that users start from are safe without an edit. */
 class ShippedFilesTest {
 
-    private static final Path DEBIAN = Path.of("packaging/debian/quorate.conf.json");
+    private static final Path DEBIAN_CONFIG = Path.of("packaging/debian/quorate.conf.json");
     private static final Map<String, String> SECRETS = Map.of(
             "QUORATE_TOPOLOGY_PASSWORD", "a",
             "QUORATE_BACKEND_PASSWORD", "b",
@@ -27,7 +27,7 @@ class ShippedFilesTest {
     /** The full sample lists the defaults, and is not meant to be run. */
     static List<Path> files() throws IOException {
         try (Stream<Path> samples = Files.list(Path.of("conf"))) {
-            return Stream.concat(samples, Stream.of(DEBIAN))
+            return Stream.concat(samples, Stream.of(DEBIAN_CONFIG))
                     .filter(file -> file.toString().endsWith(".conf.json") && !file.endsWith("quorate-full.conf.json"))
                     .sorted()
                     .toList();
@@ -48,7 +48,7 @@ class ShippedFilesTest {
 
     @ParameterizedTest
     @MethodSource("files")
-    void aForgottenVariableDoesNotOpenAPortWithAnEmptyPassword(Path file) {
+    void anUnsetVariableDoesNotOpenAPortWithAnEmptyPassword(Path file) {
         assertThat(load(file, Map.of()).configuration().map(SecurityChecks::of).orElse(List.of()))
                 .isEmpty();
     }
@@ -56,7 +56,7 @@ class ShippedFilesTest {
     /** dpkg replaces an unmodified file without asking, so a change here would change running installations. */
     @Test
     void debianConfigurationKeepsItsRecoveryFilterAndHasNoSeeds() {
-        Configuration packaged = load(DEBIAN, Map.of()).configuration().orElseThrow();
+        Configuration packaged = load(DEBIAN_CONFIG, Map.of()).configuration().orElseThrow();
         assertThat(packaged.get(RecoveryKeys.RECOVER_MASTER_CLUSTER_FILTERS)).containsExactly("*");
         assertThat(packaged.get(DiscoveryKeys.DISCOVERY_SEEDS)).isEmpty();
     }

@@ -22,34 +22,34 @@ class SubstitutionTest {
                 .withVariables(Map.of("NAME", "value", "PORT", "3307", "ON", "true", "TRICKY", "a$1\\${NAME}"));
     }
 
-    private String text(String written) {
-        return files.loadValid("{\"WebMessage\": \"" + written + "\"}").get(ProcessKeys.WEB_MESSAGE);
+    private String substituted(String rawValue) {
+        return files.loadValid("{\"WebMessage\": \"" + rawValue + "\"}").get(ProcessKeys.WEB_MESSAGE);
     }
 
     @Test
     void replacesVariablesInAllForms() {
-        assertThat(text("${NAME}")).isEqualTo("value");
-        assertThat(text("<${env:NAME}>")).isEqualTo("<value>");
-        assertThat(text("${NAME}-${NAME}")).isEqualTo("value-value");
-        assertThat(text("${env:MISSING:-else}")).isEqualTo("else");
-        assertThat(text("${MISSING:-}")).isEmpty();
-        assertThat(text("${env:NAME:-else}")).isEqualTo("value");
+        assertThat(substituted("${NAME}")).isEqualTo("value");
+        assertThat(substituted("<${env:NAME}>")).isEqualTo("<value>");
+        assertThat(substituted("${NAME}-${NAME}")).isEqualTo("value-value");
+        assertThat(substituted("${env:MISSING:-else}")).isEqualTo("else");
+        assertThat(substituted("${MISSING:-}")).isEmpty();
+        assertThat(substituted("${env:NAME:-else}")).isEqualTo("value");
     }
 
     @Test
     void substitutionIsNotRecursive() {
-        assertThat(text("${TRICKY}")).isEqualTo("a$1\\${NAME}");
+        assertThat(substituted("${TRICKY}")).isEqualTo("a$1\\${NAME}");
     }
 
     @Test
     void doubledDollarEscapesSubstitution() {
-        assertThat(text("$${NAME} $NAME $")).isEqualTo("${NAME} $NAME $");
+        assertThat(substituted("$${NAME} $NAME $")).isEqualTo("${NAME} $NAME $");
     }
 
     @Test
     void substitutesFileContentWithoutTheTrailingNewline() {
         files.write("secret.txt", "s3cret\n");
-        assertThat(text("${file:secret.txt}")).isEqualTo("s3cret");
+        assertThat(substituted("${file:secret.txt}")).isEqualTo("s3cret");
         assertThat(files.errors("{\"WebMessage\": \"${file:/no/such}\"}"))
                 .containsExactly("a.json:1: error: WebMessage: the file /no/such cannot be read: it does not exist");
     }
@@ -113,7 +113,7 @@ class SubstitutionTest {
                 .singleElement()
                 .asString()
                 .contains("write $${");
-        assertThat(text("half ${open")).isEqualTo("half ${open");
+        assertThat(substituted("half ${open")).isEqualTo("half ${open");
     }
 
     @Test

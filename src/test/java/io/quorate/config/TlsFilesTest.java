@@ -50,7 +50,7 @@ class TlsFilesTest {
                 c, folder, file -> passphrase.isEmpty() ? Optional.empty() : Optional.of(passphrase.toCharArray()));
     }
 
-    private int exitCode() {
+    private int checkConfigExitCode() {
         files.write("backend.json", "{\"BackendDB\": \"sqlite\", \"SQLite3DataFile\": \"quorate.db\"}");
         return CheckConfig.run(List.of(Path.of("a.json"), Path.of("backend.json")), files.configEnvironment())
                 .exitCode();
@@ -62,7 +62,7 @@ class TlsFilesTest {
         openssl("pkcs8 -topk8 -nocrypt -out 8.key -in " + name + ".key");
         assertThat(check(name + ".crt", name + ".key", "")).isEmpty();
         assertThat(check(name + ".crt", "8.key", "")).isEmpty();
-        assertThat(exitCode()).isZero();
+        assertThat(checkConfigExitCode()).isZero();
     }
 
     @ParameterizedTest
@@ -88,12 +88,13 @@ class TlsFilesTest {
 
     @Test
     void readsCombinedAndReformattedFiles() throws Exception {
-        String both = Files.readString(folder.resolve("rsa.key")) + Files.readString(folder.resolve("rsa.crt"));
+        String keyAndCertificate =
+                Files.readString(folder.resolve("rsa.key")) + Files.readString(folder.resolve("rsa.crt"));
         for (String text : List.of(
-                "\uFEFF" + both.replace("\n", "\r\n"),
-                both.indent(4),
-                both.replace('\n', ' '),
-                "Bag Attributes\n" + both)) {
+                "\uFEFF" + keyAndCertificate.replace("\n", "\r\n"),
+                keyAndCertificate.indent(4),
+                keyAndCertificate.replace('\n', ' '),
+                "Bag Attributes\n" + keyAndCertificate)) {
             files.write("both.pem", text);
             assertThat(check("both.pem", "both.pem", "")).isEmpty();
         }
@@ -114,6 +115,6 @@ class TlsFilesTest {
     })
     void checkConfigNamesTheUnusableFile(String certificate, String key, String setting) {
         assertThat(check(certificate, key, "")).extracting(Finding::key).containsExactly(Optional.of(setting));
-        assertThat(exitCode()).isEqualTo(1);
+        assertThat(checkConfigExitCode()).isEqualTo(1);
     }
 }

@@ -51,10 +51,10 @@ class LeaderDiesDuringRecoveryIT {
                         .topology(distribution)
                         .replicas(3)
                         .start();
-                DemoNodes demoNodes = new DemoNodes(NodeOptions.java())) {
+                DemoNodes demoNodes = new DemoNodes(NodeOptions.javaCommand())) {
             List<DemoConfiguration.NodeSpec> nodeSpecs =
                     DemoConfiguration.write(folder, 3, servers.replicas().get(0).key(), FreePort.take());
-            slowDown(nodeSpecs, step);
+            delayRecoveryIfNeeded(nodeSpecs, step);
             demoNodes.start(nodeSpecs);
             DemoNode leader = demoNodes.awaitLeader();
             DemoNodes.await("not every node has discovered the topology", () -> clusterKnownToAllNodes(demoNodes));
@@ -62,7 +62,8 @@ class LeaderDiesDuringRecoveryIT {
             servers.awaitCaughtUp(TIMEOUT);
 
             servers.primary().kill();
-            DemoNodes.await("no follower has seen the step: " + step, () -> findStepOnAFollower(demoNodes, leader, step));
+            DemoNodes.await(
+                    "no follower has seen the step: " + step, () -> findStepOnAFollower(demoNodes, leader, step));
             leader.kill();
 
             try {
@@ -78,11 +79,11 @@ class LeaderDiesDuringRecoveryIT {
         JsonNode recovery = DemoNodes.await("no recovery succeeded", () -> successfulRecovery(demoNodes));
         assertReplaced(servers, recovery.path("successor").asText());
         assertThat(recoveries(demoNodes))
-                .filteredOn(r -> r.path("isSuccessful").asBoolean())
+                .filteredOn(entry -> entry.path("isSuccessful").asBoolean())
                 .hasSize(1);
         assertThat(recoveries(demoNodes))
-                .filteredOn(r -> r.path("node").asText().equals(leader.id())
-                        && !r.path("isSuccessful").asBoolean())
+                .filteredOn(entry -> entry.path("node").asText().equals(leader.id())
+                        && !entry.path("isSuccessful").asBoolean())
                 .allSatisfy(interrupted -> assertThat(interrupted
                                 .path("acknowledgement")
                                 .path("comment")
@@ -93,7 +94,8 @@ class LeaderDiesDuringRecoveryIT {
     /** The recorded recoveries and each node's log, for the failure message. */
     private static String diagnostics(DemoNodes demoNodes) throws InterruptedException {
         StringBuilder text = new StringBuilder();
-        recoveries(demoNodes).forEach(r -> text.append(r.toPrettyString()).append('\n'));
+        recoveries(demoNodes)
+                .forEach(entry -> text.append(entry.toPrettyString()).append('\n'));
         for (DemoNode node : demoNodes.nodes()) {
             try {
                 text.append(node.id()).append(":\n").append(Files.readString(node.log()));
@@ -105,60 +107,62 @@ class LeaderDiesDuringRecoveryIT {
     }
 
     /** Adds a hook that leaves time to kill the leader between the recovery's registration and its first change. */
-    private static void slowDown(List<DemoConfiguration.NodeSpec> nodeSpecs, String step) throws IOException {
+    private static void delayRecoveryIfNeeded(List<DemoConfiguration.NodeSpec> nodeSpecs, String step)
+            throws IOException {
         ObjectMapper json = new ObjectMapper();
         for (DemoConfiguration.NodeSpec nodeSpec : nodeSpecs) {
-            ObjectNode values = (ObjectNode) json.readTree(Files.readString(nodeSpec.file()));
+            ObjectNode settings = (ObjectNode) json.readTree(Files.readString(nodeSpec.file()));
             if (step.equals("started on")) {
-                values.putArray("PreFailoverProcesses").add("sleep 3");
+                settings.putArray("PreFailoverProcesses").add("sleep 3");
             }
-            Files.writeString(nodeSpec.file(), json.writeValueAsString(values));
+            Files.writeString(nodeSpec.file(), json.writeValueAsString(settings));
         }
     }
 
     private static Optional<JsonNode> clusterKnownToAllNodes(DemoNodes demoNodes) throws InterruptedException {
         // Every node must know the servers, because any of them may become the next leader.
-        Optional<JsonNode> seen = Optional.empty();
+        Optional<JsonNode> knownCluster = Optional.empty();
         for (DemoNode node : demoNodes.nodes()) {
-            seen = node.get("api/v2/fleet").stream()
+            knownCluster = node.get("api/v2/fleet").stream()
                     .flatMap(
                             fleet -> StreamSupport.stream(fleet.path("clusters").spliterator(), false))
                     .filter(cluster -> DemoTree.replicating(cluster) == 3)
                     .findFirst();
-            if (seen.isEmpty()) {
-                return seen;
+            if (knownCluster.isEmpty()) {
+                return knownCluster;
             }
         }
-        return seen;
+        return knownCluster;
     }
 
     private static Optional<JsonNode> findStepOnAFollower(DemoNodes demoNodes, DemoNode leader, String text)
             throws InterruptedException {
         for (DemoNode node : demoNodes.nodes()) {
-            Optional<JsonNode> found = node == leader
+            Optional<JsonNode> matchingStep = node == leader
                     ? Optional.empty()
                     : node.get("api/v2/fleet").stream()
                             .flatMap(fleet -> StreamSupport.stream(
                                     fleet.path("recoveries").spliterator(), false))
-                            .flatMap(r -> StreamSupport.stream(r.path("steps").spliterator(), false))
+                            .flatMap(entry ->
+                                    StreamSupport.stream(entry.path("steps").spliterator(), false))
                             .filter(step -> step.path("message").asText().contains(text))
                             .findFirst();
-            if (found.isPresent()) {
-                return found;
+            if (matchingStep.isPresent()) {
+                return matchingStep;
             }
         }
         return Optional.empty();
     }
 
     private static List<JsonNode> recoveries(DemoNodes demoNodes) throws InterruptedException {
-        List<JsonNode> all = new ArrayList<>();
-        demoNodes.fleet().ifPresent(fleet -> fleet.path("recoveries").forEach(all::add));
-        return all;
+        List<JsonNode> recoveries = new ArrayList<>();
+        demoNodes.fleet().ifPresent(fleet -> fleet.path("recoveries").forEach(recoveries::add));
+        return recoveries;
     }
 
     private static Optional<JsonNode> successfulRecovery(DemoNodes demoNodes) throws InterruptedException {
         return recoveries(demoNodes).stream()
-                .filter(r -> r.path("isSuccessful").asBoolean())
+                .filter(entry -> entry.path("isSuccessful").asBoolean())
                 .findFirst();
     }
 

@@ -16,15 +16,15 @@ class HookCommandTest {
         String text =
                 "echo {failureType} \"{failedHost}:{failedPort}\" '{slaveHosts}' {{countSlaves}} > /tmp/{recoveryUID}";
 
-        assertThat(script(text, Contexts.deadPrimary()))
+        assertThat(script(text, SampleHookContexts.deadPrimary()))
                 .isEqualTo("echo DeadMaster \"db1:3306\" 'db2:3307,db3:3306' {2} > /tmp/1:abc\n");
     }
 
     @Test
     void leavesSuccessorPlaceholdersUnchangedWithoutASuccessor() {
-        assertThat(script("mv {successorHost} {successorPort}", Contexts.deadPrimary()))
+        assertThat(script("mv {successorHost} {successorPort}", SampleHookContexts.deadPrimary()))
                 .isEqualTo("mv {successorHost} {successorPort}\n");
-        assertThat(script("mv {successorHost} {successorPort}", Contexts.recovered()))
+        assertThat(script("mv {successorHost} {successorPort}", SampleHookContexts.recovered()))
                 .isEqualTo("mv db2 3307\n");
     }
 
@@ -49,7 +49,7 @@ class HookCommandTest {
             curl -d '{"a":"{failureClusterAlias}"}' x  | curl -d '{"a":"'"${V}"'"}' x
             """)
     void unsafeValuesBecomeCorrectlyQuotedVariableReferences(String text, String expected) {
-        assertThat(script(text, Contexts.deadPrimary("a b")))
+        assertThat(script(text, SampleHookContexts.deadPrimary("a b")))
                 .isEqualTo("QUORATE_FAILURE_CLUSTER_ALIAS='a b'; "
                         + expected.replace("V}", "QUORATE_FAILURE_CLUSTER_ALIAS}") + "\n");
     }
@@ -67,7 +67,7 @@ class HookCommandTest {
                 \tEND
                 echo '{failureClusterAlias}'""";
 
-        assertThat(script(text, Contexts.deadPrimary("a;b c")).replace("QUORATE_FAILURE_CLUSTER_ALIAS", "V"))
+        assertThat(script(text, SampleHookContexts.deadPrimary("a;b c")).replace("QUORATE_FAILURE_CLUSTER_ALIAS", "V"))
                 .isEqualTo("""
                         V='a;b c'; # it's only a comment
                         cat <<END "x"
@@ -85,15 +85,15 @@ class HookCommandTest {
     void anUnknownShellGetsSanitizedValues() {
         HookCommand command = parse("print('{failureClusterAlias}', '{failedHost}')");
 
-        assertThat(command.script(Contexts.deadPrimary("a'b c"), new Shell("/usr/bin/python3")))
+        assertThat(command.script(SampleHookContexts.deadPrimary("a'b c"), new Shell("/usr/bin/python3")))
                 .isEqualTo("print('a_b c', 'db1')\n");
         assertThat(new Shell("/usr/local/bin/zsh").isPosix()).isTrue();
     }
 
     @ParameterizedTest
     @CsvSource({"sleep 5 &, sleep 5, true", "sleep 5&& & , sleep 5, true", "a & b, a & b, false", "' a ', a, false"})
-    void aTrailingAmpersandMakesAHookAsynchronous(String text, String rest, boolean asynchronous) {
-        assertThat(parse(text).toString()).isEqualTo(rest);
+    void aTrailingAmpersandMakesAHookAsynchronous(String text, String expectedCommand, boolean asynchronous) {
+        assertThat(parse(text).toString()).isEqualTo(expectedCommand);
         assertThat(parse(text).isAsynchronous()).isEqualTo(asynchronous);
     }
 
@@ -102,7 +102,7 @@ class HookCommandTest {
         HookCommand command = HookCommand.parse(HookPoint.POST_TAKE_PRIMARY, 1, "echo {failedHost} $1 &");
 
         assertThat(command.isAsynchronous()).isFalse();
-        assertThat(command.script(new RoleSwap("swap", Contexts.SUCCESSOR, Contexts.PRIMARY), BASH))
+        assertThat(command.script(new RoleSwap("swap", SampleHookContexts.SUCCESSOR, SampleHookContexts.PRIMARY), BASH))
                 .isEqualTo("echo {failedHost} $1 &\n");
     }
 
@@ -118,17 +118,17 @@ class HookCommandTest {
             })
     void otherBracesAreNotTreatedAsPlaceholders(String text) {
         assertThat(parse(text).findings()).isEmpty();
-        assertThat(script(text, Contexts.deadPrimary("a b"))).isEqualTo(text + "\n");
+        assertThat(script(text, SampleHookContexts.deadPrimary("a b"))).isEqualTo(text + "\n");
     }
 
     @ParameterizedTest
     @CsvSource({"{failedhost}, {failedHost}", "{sucessorHost}, {successorHost}", "{replicasHosts}, {replicaHosts}"})
-    void reportsAMistypedPlaceholder(String written, String meant) {
-        HookCommand command = HookCommand.parse(HookPoint.PRE_FAILOVER, 2, "echo " + written);
+    void reportsAMistypedPlaceholder(String misspelled, String suggestion) {
+        HookCommand command = HookCommand.parse(HookPoint.PRE_FAILOVER, 2, "echo " + misspelled);
         assertThat(command.findings())
                 .singleElement()
-                .hasToString("PreFailoverProcesses hook 2: " + written + " is not a placeholder and is left unchanged;"
-                        + " did you mean " + meant + "?");
+                .hasToString("PreFailoverProcesses hook 2: " + misspelled
+                        + " is not a placeholder and is left unchanged;" + " did you mean " + suggestion + "?");
     }
 
     @Test
@@ -144,8 +144,8 @@ class HookCommandTest {
     }
 
     @Test
-    void describesWithPlainValues() {
-        assertThat(parse("echo '{failureClusterAlias}' &").describe(Contexts.deadPrimary("a 'b")))
+    void descriptionSubstitutesValuesWithoutQuoting() {
+        assertThat(parse("echo '{failureClusterAlias}' &").describe(SampleHookContexts.deadPrimary("a 'b")))
                 .isEqualTo("echo 'a 'b'");
     }
 

@@ -34,7 +34,7 @@ class HookOptionsTest {
     private final List<String> events = new ArrayList<>();
 
     @BeforeAll
-    static void needsBash() {
+    static void assumeBashIsInstalled() {
         if (!new Shell("bash").isFound()) {
             Assumptions.abort("bash is not installed");
         }
@@ -42,7 +42,8 @@ class HookOptionsTest {
 
     @Test
     void theEventIsOnStandardInputAsJson() throws IOException {
-        HookResult result = run(HookPoint.POST_FAILOVER, Contexts.recovered(), command("cat", HookOptions.DEFAULTS));
+        HookResult result =
+                run(HookPoint.POST_FAILOVER, SampleHookContexts.recovered(), command("cat", HookOptions.DEFAULTS));
 
         JsonNode event = new ObjectMapper().readTree(result.outcomes().get(0).outputTail());
         assertThat(event.path("id").asText()).isEqualTo("1:abc/PostFailoverProcesses/1");
@@ -57,12 +58,12 @@ class HookOptionsTest {
     }
 
     @Test
-    void aCommandThatDoesNotReadItsInputIsNotDisturbed() {
-        String longerThanAPipe = "x".repeat(100_000);
+    void aCommandPassesEvenIfItDoesNotReadItsInput() {
+        String aliasLargerThanThePipeBuffer = "x".repeat(100_000);
 
         HookResult result = run(
                 HookPoint.PRE_FAILOVER,
-                Contexts.deadPrimary(longerThanAPipe),
+                SampleHookContexts.deadPrimary(aliasLargerThanThePipeBuffer),
                 command("exec <&-; true", HookOptions.DEFAULTS));
 
         assertThat(result).isInstanceOf(HookResult.Passed.class);
@@ -70,7 +71,8 @@ class HookOptionsTest {
 
     @Test
     void aPlainTextHookGetsEmptyStandardInput() {
-        HookResult result = run(HookPoint.PRE_FAILOVER, Contexts.deadPrimary(), HookDefinition.text("cat; echo end"));
+        HookResult result =
+                run(HookPoint.PRE_FAILOVER, SampleHookContexts.deadPrimary(), HookDefinition.text("cat; echo end"));
 
         assertThat(result.outcomes().get(0).outputTail()).isEqualTo("end\n");
     }
@@ -79,7 +81,7 @@ class HookOptionsTest {
     void aRoleSwapIsPassedAsJsonToo() throws IOException {
         HookResult result = run(
                 HookPoint.POST_TAKE_PRIMARY,
-                new RoleSwap("swap", Contexts.SUCCESSOR, Contexts.PRIMARY),
+                new RoleSwap("swap", SampleHookContexts.SUCCESSOR, SampleHookContexts.PRIMARY),
                 command("cat", HookOptions.DEFAULTS));
 
         JsonNode event = new ObjectMapper().readTree(result.outcomes().get(0).outputTail());
@@ -95,13 +97,20 @@ class HookOptionsTest {
     }
 
     private String roleSwapEventId(String recoveryUid) throws IOException {
-        HookContext sample = Contexts.deadPrimary();
+        HookContext sample = SampleHookContexts.deadPrimary();
         HookContext context = HookContext.of(sample.failure(), sample.cluster(), sample.node(), recoveryUid);
         RecoveryRecord.Result promoted = new RecoveryRecord.Result(
-                true, Optional.of(Contexts.SUCCESSOR), "", "", BinlogCoordinates.NONE, List.of(), List.of(), List.of());
+                true,
+                Optional.of(SampleHookContexts.SUCCESSOR),
+                "",
+                "",
+                BinlogCoordinates.NONE,
+                List.of(),
+                List.of(),
+                List.of());
         HookResult result = run(
                 HookPoint.POST_TAKE_PRIMARY,
-                PostHooks.values(HookPoint.POST_TAKE_PRIMARY, context, Contexts.PRIMARY, promoted),
+                PostHooks.values(HookPoint.POST_TAKE_PRIMARY, context, SampleHookContexts.PRIMARY, promoted),
                 command("cat", HookOptions.DEFAULTS));
         return new ObjectMapper()
                 .readTree(result.outcomes().get(0).outputTail())
@@ -111,9 +120,10 @@ class HookOptionsTest {
 
     @Test
     void aHookCanOverrideTheTimeout() {
-        HookOptions brief = options(Optional.of(Duration.ofMillis(300)), Optional.empty(), 1);
+        HookOptions shortTimeout = options(Optional.of(Duration.ofMillis(300)), Optional.empty(), 1);
 
-        HookResult result = run(HookPoint.PRE_FAILOVER, Contexts.deadPrimary(), command("sleep 60", brief));
+        HookResult result =
+                run(HookPoint.PRE_FAILOVER, SampleHookContexts.deadPrimary(), command("sleep 60", shortTimeout));
 
         assertThat(result.outcomes().get(0).ending()).isEqualTo(new HookOutcome.TimedOut(Duration.ofMillis(300)));
         assertThat(result.veto()).isPresent();
@@ -126,7 +136,7 @@ class HookOptionsTest {
 
         HookResult result = run(
                 HookPoint.PRE_FAILOVER,
-                Contexts.deadPrimary(),
+                SampleHookContexts.deadPrimary(),
                 command(succeedsOnThirdAttempt, options(Optional.empty(), Optional.empty(), 5)));
 
         assertThat(result).isInstanceOf(HookResult.Passed.class);
@@ -139,7 +149,7 @@ class HookOptionsTest {
     void stopsAfterTheMaximumAttempts() {
         HookResult result = run(
                 HookPoint.PRE_FAILOVER,
-                Contexts.deadPrimary(),
+                SampleHookContexts.deadPrimary(),
                 command("exit 7", options(Optional.empty(), Optional.empty(), 3)));
 
         assertThat(result.veto().orElseThrow()).contains("hook 1 exited with status 7");
@@ -150,7 +160,7 @@ class HookOptionsTest {
     void aNonVetoingFailureIsRecordedAndLaterHooksRun() {
         HookResult result = run(
                 HookPoint.PRE_FAILOVER,
-                Contexts.deadPrimary(),
+                SampleHookContexts.deadPrimary(),
                 command("exit 1", options(Optional.empty(), Optional.of(OnFailure.FAIL), 1)),
                 HookDefinition.text("echo here"));
 
@@ -164,7 +174,7 @@ class HookOptionsTest {
     void anIgnoredFailureCountsAsPassed() {
         HookResult result = run(
                 HookPoint.PRE_FAILOVER,
-                Contexts.deadPrimary(),
+                SampleHookContexts.deadPrimary(),
                 command("echo no; exit 1", options(Optional.empty(), Optional.of(OnFailure.IGNORE), 1)));
 
         assertThat(result).isInstanceOf(HookResult.Passed.class);
@@ -176,7 +186,7 @@ class HookOptionsTest {
     void aPostFailoverHookCannotVeto() {
         HookDefinition veto = command("exit 1", options(Optional.empty(), Optional.of(OnFailure.VETO), 1));
 
-        HookResult result = run(HookPoint.POST_FAILOVER, Contexts.recovered(), veto);
+        HookResult result = run(HookPoint.POST_FAILOVER, SampleHookContexts.recovered(), veto);
 
         assertThat(result.veto()).isEmpty();
         assertThat(settings(Map.of(HookPoint.POST_FAILOVER, List.of(veto)), List.of())
@@ -190,7 +200,7 @@ class HookOptionsTest {
     void theTimelineKeepsTheEndOfTheOutputOnOneLine() {
         run(
                 HookPoint.PRE_FAILOVER,
-                Contexts.deadPrimary(),
+                SampleHookContexts.deadPrimary(),
                 HookDefinition.text("seq 1 5000; printf 'two\\033[1m words\\nlast'"));
 
         String finished = events.get(2);
@@ -205,7 +215,7 @@ class HookOptionsTest {
                 List.of(HookDefinition.text("echo the key is 'geheim42'; echo geheim; exit 1")));
 
         HookResult result = HookRunner.of(settings(hooks, List.of("geheim42", "abc")))
-                .run(HookPoint.PRE_FAILOVER, Contexts.deadPrimary(), this::recordEvent);
+                .run(HookPoint.PRE_FAILOVER, SampleHookContexts.deadPrimary(), this::recordEvent);
 
         assertThat(events).noneMatch(line -> line.contains("geheim42"));
         assertThat(result.outcomes().get(0).outputTail()).isEqualTo("the key is ***\ngeheim\n");
@@ -216,7 +226,8 @@ class HookOptionsTest {
         HookOptions asynchronous =
                 new HookOptions(Optional.of("later"), Optional.empty(), Optional.empty(), 1, Duration.ZERO, true);
 
-        HookResult result = run(HookPoint.PRE_FAILOVER, Contexts.deadPrimary(), command("exit 1", asynchronous));
+        HookResult result =
+                run(HookPoint.PRE_FAILOVER, SampleHookContexts.deadPrimary(), command("exit 1", asynchronous));
 
         assertThat(result.outcomes().get(0).ending()).isEqualTo(new HookOutcome.Detached());
         assertThat(result.veto()).isEmpty();
@@ -227,8 +238,8 @@ class HookOptionsTest {
         return new HookDefinition.Command(text, options, true);
     }
 
-    static HookOptions options(Optional<Duration> limit, Optional<OnFailure> onFailure, int attempts) {
-        return new HookOptions(Optional.empty(), limit, onFailure, attempts, Duration.ofMillis(1), false);
+    static HookOptions options(Optional<Duration> timeout, Optional<OnFailure> onFailure, int attempts) {
+        return new HookOptions(Optional.empty(), timeout, onFailure, attempts, Duration.ofMillis(1), false);
     }
 
     static HookSettings settings(Map<HookPoint, List<HookDefinition>> definitions, List<String> secrets) {

@@ -31,7 +31,7 @@ class HookRunnerTest {
     private final List<String> events = new ArrayList<>();
 
     @BeforeAll
-    static void needsBash() {
+    static void assumeBashIsInstalled() {
         if (!new Shell("bash").isFound()) {
             Assumptions.abort("bash is not installed");
         }
@@ -47,7 +47,7 @@ class HookRunnerTest {
     void runsInOrderWithEnvironmentAndPlaceholders() {
         HookResult result = run(
                 HookPoint.POST_FAILOVER,
-                Contexts.recovered(),
+                SampleHookContexts.recovered(),
                 "echo one {failedHost} $ORC_SUCCESSOR_HOST $QUORATE_SUCCESSOR_PORT",
                 "echo two >&2; echo \"${ORC_COUNT_LOST_REPLICAS-none} {countLostReplicas}\"");
 
@@ -65,10 +65,10 @@ class HookRunnerTest {
     }
 
     @Test
-    void aVetoEndsTheListAndGivesItsReason() {
+    void aVetoSkipsLaterHooksAndReportsItsReason() {
         HookResult result = run(
                 HookPoint.PRE_FAILOVER,
-                Contexts.deadPrimary(),
+                SampleHookContexts.deadPrimary(),
                 "true",
                 "echo first; echo not today; exit 3",
                 "touch " + folder.resolve("third"));
@@ -88,7 +88,7 @@ class HookRunnerTest {
 
     @Test
     void aFailedPostFailoverHookDoesNotStopLaterHooks() {
-        HookResult result = run(HookPoint.POST_FAILOVER, Contexts.recovered(), "exit 1", "echo here");
+        HookResult result = run(HookPoint.POST_FAILOVER, SampleHookContexts.recovered(), "exit 1", "echo here");
 
         assertThat(result).isInstanceOf(HookResult.Failed.class);
         assertThat(result.outcomes()).extracting(HookOutcome::isSuccess).containsExactly(false, true);
@@ -98,14 +98,18 @@ class HookRunnerTest {
     void theCallerCanContinueAfterAVeto() {
         HookRunner runner = HookRunner.of(settings(HookPoint.PRE_FAILOVER, TIMEOUT, "exit 1", "echo here"));
 
-        assertThat(runner.run(HookPoint.PRE_FAILOVER, Contexts.deadPrimary(), AfterFailure.CONTINUE, this::recordEvent)
+        assertThat(runner.run(
+                                HookPoint.PRE_FAILOVER,
+                                SampleHookContexts.deadPrimary(),
+                                AfterFailure.CONTINUE,
+                                this::recordEvent)
                         .outcomes())
                 .hasSize(2);
     }
 
     @Test
     void anEmptyHookListPasses() {
-        HookResult result = run(HookPoint.PRE_FAILOVER, Contexts.deadPrimary());
+        HookResult result = run(HookPoint.PRE_FAILOVER, SampleHookContexts.deadPrimary());
 
         assertThat(result).isInstanceOf(HookResult.Passed.class);
         assertThat(events).containsExactly("PreFailoverProcesses: no hooks", "PreFailoverProcesses: done");
@@ -113,46 +117,53 @@ class HookRunnerTest {
 
     @Test
     void aTimeoutKillsTheHookAndAllItsDescendants() throws IOException {
-        String ignoresSigterm = "(trap '' TERM; echo $BASHPID; sleep 300 & echo $!; wait; sleep 300) >> " + pids();
-        String orphan = "(sleep 300 & echo $! >> " + pids() + ")";
+        String ignoresSigterm = "(trap '' TERM; echo $BASHPID; sleep 300 & echo $!; wait; sleep 300) >> " + pidFile();
+        String orphan = "(sleep 300 & echo $! >> " + pidFile() + ")";
         HookSettings settings = settings(
                 HookPoint.PRE_FAILOVER,
                 Duration.ofSeconds(3),
                 ignoresSigterm + " &\n" + orphan + "\necho waiting; sleep 300");
 
-        HookResult result =
-                HookRunner.of(settings).run(HookPoint.PRE_FAILOVER, Contexts.deadPrimary(), this::recordEvent);
+        HookResult result = HookRunner.of(settings)
+                .run(HookPoint.PRE_FAILOVER, SampleHookContexts.deadPrimary(), this::recordEvent);
 
         HookOutcome outcome = result.outcomes().get(0);
         assertThat(outcome.ending()).isEqualTo(new HookOutcome.TimedOut(Duration.ofSeconds(3)));
         assertThat(outcome.outputTail()).isEqualTo("waiting\n");
         assertThat(outcome.elapsed()).isLessThan(Duration.ofSeconds(60));
-        List<String> started = Files.readAllLines(pids());
-        assertThat(started).hasSize(3).noneMatch(HookRunnerTest::isRunning);
+        List<String> startedPids = Files.readAllLines(pidFile());
+        assertThat(startedPids).hasSize(3).noneMatch(HookRunnerTest::isRunning);
     }
 
     @Test
     void anAsynchronousHookIsNotAwaitedButItsExitIsReported() throws Exception {
-        Path go = folder.resolve("go");
-        String waits = "for i in {1..200}; do [ -e " + go + " ] && echo went && exit 5; sleep 0.1; done &";
-        BlockingQueue<HookEvent> seen = new LinkedBlockingQueue<>();
+        Path releaseFile = folder.resolve("go");
+        String waitingHook =
+                "for i in {1..200}; do [ -e " + releaseFile + " ] && echo went && exit 5; sleep 0.1; done &";
+        BlockingQueue<HookEvent> receivedEvents = new LinkedBlockingQueue<>();
 
-        HookResult result = HookRunner.of(settings(HookPoint.PRE_FAILOVER, TIMEOUT, waits, "echo second"))
-                .run(HookPoint.PRE_FAILOVER, Contexts.deadPrimary(), seen::add);
+        HookResult result = HookRunner.of(settings(HookPoint.PRE_FAILOVER, TIMEOUT, waitingHook, "echo second"))
+                .run(HookPoint.PRE_FAILOVER, SampleHookContexts.deadPrimary(), receivedEvents::add);
 
         assertThat(result).isInstanceOf(HookResult.Passed.class);
         assertThat(result.outcomes().get(0).ending()).isEqualTo(new HookOutcome.Detached());
-        assertThat(seen.stream().filter(HookEvent.Finished.class::isInstance)).hasSize(1);
-        Files.createFile(go);
-        seen.clear();
-        HookEvent late = Optional.ofNullable(seen.poll(20, TimeUnit.SECONDS)).orElseThrow();
-        assertThat(late.describe()).contains("hook 1 exited with status 5").endsWith("last output: went");
+        assertThat(receivedEvents.stream().filter(HookEvent.Finished.class::isInstance))
+                .hasSize(1);
+        Files.createFile(releaseFile);
+        receivedEvents.clear();
+        HookEvent finishedEvent =
+                Optional.ofNullable(receivedEvents.poll(20, TimeUnit.SECONDS)).orElseThrow();
+        assertThat(finishedEvent.describe())
+                .contains("hook 1 exited with status 5")
+                .endsWith("last output: went");
     }
 
     @Test
     void keepsOnlyTheTailOfALongOutput() {
-        HookResult result =
-                run(HookPoint.PRE_FAILOVER, Contexts.deadPrimary(), "head -c 3000000 /dev/zero | tr '\\0' x; echo end");
+        HookResult result = run(
+                HookPoint.PRE_FAILOVER,
+                SampleHookContexts.deadPrimary(),
+                "head -c 3000000 /dev/zero | tr '\\0' x; echo end");
 
         assertThat(result.outcomes().get(0).outputTail())
                 .hasSize(OutputTail.MAX_BYTES + 1)
@@ -161,8 +172,8 @@ class HookRunnerTest {
     }
 
     @Test
-    void aChildLeftInTheBackgroundDoesNotHoldUpTheList() {
-        HookResult result = run(HookPoint.PRE_FAILOVER, Contexts.deadPrimary(), "sleep 60 & echo started");
+    void doesNotWaitForAChildThatAHookLeavesInTheBackground() {
+        HookResult result = run(HookPoint.PRE_FAILOVER, SampleHookContexts.deadPrimary(), "sleep 60 & echo started");
 
         assertThat(result.outcomes().get(0).elapsed()).isLessThan(Duration.ofSeconds(50));
         assertThat(result.outcomes().get(0).outputTail()).isEqualTo("started\n");
@@ -170,7 +181,7 @@ class HookRunnerTest {
 
     @Test
     void theScriptFileIsPrivateAndDeletedAfterwards() {
-        String tail = run(HookPoint.PRE_FAILOVER, Contexts.deadPrimary(), "stat -c %a \"$0\"; echo \"$0\"")
+        String tail = run(HookPoint.PRE_FAILOVER, SampleHookContexts.deadPrimary(), "stat -c %a \"$0\"; echo \"$0\"")
                 .outcomes()
                 .get(0)
                 .outputTail();
@@ -189,7 +200,7 @@ class HookRunnerTest {
                 Set.of("HOME"));
 
         assertThat(HookRunner.of(settings)
-                        .run(HookPoint.PRE_FAILOVER, Contexts.deadPrimary(), this::recordEvent)
+                        .run(HookPoint.PRE_FAILOVER, SampleHookContexts.deadPrimary(), this::recordEvent)
                         .outcomes())
                 .extracting(HookOutcome::outputTail)
                 .containsExactly("none\n", "some\n");
@@ -199,7 +210,7 @@ class HookRunnerTest {
     void aRoleSwapPassesBothServersAsArguments() {
         HookResult result = run(
                 HookPoint.POST_TAKE_PRIMARY,
-                new RoleSwap("swap", Contexts.SUCCESSOR, Contexts.PRIMARY),
+                new RoleSwap("swap", SampleHookContexts.SUCCESSOR, SampleHookContexts.PRIMARY),
                 "echo $1 $2 $ORC_SUCCESSOR_HOST $ORC_FAILED_HOST ${ORC_FAILED_PORT-none} {failedHost}");
 
         assertThat(result.outcomes().get(0).outputTail())
@@ -212,7 +223,8 @@ class HookRunnerTest {
                 HookSettings.of(Map.of(HookPoint.PRE_FAILOVER, List.of("true")), "/nowhere/bash", TIMEOUT, Set.of());
 
         assertThat(settings.findings()).singleElement().asString().contains("'/nowhere/bash' is not on the PATH");
-        assertThat(HookRunner.of(settings).run(HookPoint.PRE_FAILOVER, Contexts.deadPrimary(), this::recordEvent))
+        assertThat(HookRunner.of(settings)
+                        .run(HookPoint.PRE_FAILOVER, SampleHookContexts.deadPrimary(), this::recordEvent))
                 .isInstanceOf(HookResult.Failed.class);
     }
 
@@ -228,7 +240,7 @@ class HookRunnerTest {
     @Test
     void anInterruptionKillsTheHook() {
         Thread.currentThread().interrupt();
-        HookResult result = run(HookPoint.PRE_FAILOVER, Contexts.deadPrimary(), "sleep 300");
+        HookResult result = run(HookPoint.PRE_FAILOVER, SampleHookContexts.deadPrimary(), "sleep 300");
 
         assertThat(Thread.interrupted()).isTrue();
         assertThat(result.outcomes().get(0).ending()).isEqualTo(new HookOutcome.Interrupted());
@@ -246,7 +258,7 @@ class HookRunnerTest {
         events.add(event.describe());
     }
 
-    private Path pids() {
+    private Path pidFile() {
         return folder.resolve("pids");
     }
 

@@ -69,11 +69,11 @@ class HostileValuesTest {
                 "~ ! \\ \\\\ & | < > #",
                 "Zürich – 東京"
             })
-    void hostileValuesArePrintedNotExecuted(String hostile) {
-        for (String shell : installed("bash", "sh")) {
-            PRINT_COMMANDS.forEach(text -> assertPrints(shell, text, hostile));
+    void hostileValuesArePrintedNotExecuted(String hostileValue) {
+        for (String shell : installedShells("bash", "sh")) {
+            PRINT_COMMANDS.forEach(text -> assertPrints(shell, text, hostileValue));
         }
-        BASH_ONLY.forEach(text -> assertPrints("bash", text, hostile));
+        BASH_ONLY.forEach(text -> assertPrints("bash", text, hostileValue));
     }
 
     @Test
@@ -133,11 +133,11 @@ class HostileValuesTest {
     }
 
     private HookOutcome run(String text, String shell, String alias) {
-        String inFolder = "cd '" + folder + "' && exec 2>/dev/null\n" + text;
+        String script = "cd '" + folder + "' && exec 2>/dev/null\n" + text;
         HookSettings settings = HookSettings.of(
-                Map.of(HookPoint.PRE_FAILOVER, List.of(inFolder)), shell, Duration.ofSeconds(20), Set.of());
+                Map.of(HookPoint.PRE_FAILOVER, List.of(script)), shell, Duration.ofSeconds(20), Set.of());
         HookResult result =
-                HookRunner.of(settings).run(HookPoint.PRE_FAILOVER, Contexts.deadPrimary(alias), event -> {});
+                HookRunner.of(settings).run(HookPoint.PRE_FAILOVER, SampleHookContexts.deadPrimary(alias), event -> {});
         return result.outcomes().get(0);
     }
 
@@ -148,7 +148,7 @@ class HostileValuesTest {
         }
     }
 
-    private static List<String> installed(String... shells) {
+    private static List<String> installedShells(String... shells) {
         List<String> found = List.of(shells).stream()
                 .filter(name -> new Shell(name).isFound())
                 .toList();

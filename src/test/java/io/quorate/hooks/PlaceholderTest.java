@@ -15,7 +15,7 @@ class PlaceholderTest {
 
     @Test
     void environmentOfARecoveryHasTheDocumentedNamesAndValues() throws IOException {
-        assertThat(legacy(Contexts.recovered()))
+        assertThat(orcVariables(SampleHookContexts.recovered()))
                 .containsExactly(
                         Map.entry("ORC_AUTO_INTERMEDIATE_MASTER_RECOVERY", "false"),
                         Map.entry("ORC_AUTO_MASTER_RECOVERY", "true"),
@@ -45,7 +45,7 @@ class PlaceholderTest {
 
     @Test
     void orchestratorHostIsTheHostnameAndQuorateNodeIsTheNodeId() throws IOException {
-        HookContext context = Contexts.recovered();
+        HookContext context = SampleHookContexts.recovered();
         assertThat(Placeholder.ofName("orchestratorHost").flatMap(context::value))
                 .contains(hostName());
         assertThat(context.environment()).containsEntry("QUORATE_NODE", "node1");
@@ -58,7 +58,7 @@ class PlaceholderTest {
 
     @Test
     void withoutASuccessorOrcVariablesAreAbsentAndQuorateVariablesEmpty() {
-        SortedMap<String, String> environment = Contexts.deadPrimary().environment();
+        SortedMap<String, String> environment = SampleHookContexts.deadPrimary().environment();
 
         assertThat(environment)
                 .doesNotContainKeys("ORC_SUCCESSOR_HOST", "ORC_SUCCESSOR_PORT", "ORC_SUCCESSOR_ALIAS")
@@ -79,13 +79,14 @@ class PlaceholderTest {
     }
 
     @Test
-    void aNulIsLeftOutOfEveryValue() {
-        assertThat(Contexts.deadPrimary("a\0b").environment()).containsEntry("ORC_FAILURE_CLUSTER_ALIAS", "ab");
+    void removesNulCharactersFromValues() {
+        assertThat(SampleHookContexts.deadPrimary("a\0b").environment())
+                .containsEntry("ORC_FAILURE_CLUSTER_ALIAS", "ab");
     }
 
     @Test
     void aRoleSwapExposesOnlyTheTwoServers() {
-        RoleSwap swap = new RoleSwap("swap", Contexts.SUCCESSOR, new InstanceKey("db1", 3306));
+        RoleSwap swap = new RoleSwap("swap", SampleHookContexts.SUCCESSOR, new InstanceKey("db1", 3306));
 
         assertThat(swap.environment())
                 .containsExactly(Map.entry("ORC_FAILED_HOST", "db1:3306"), Map.entry("ORC_SUCCESSOR_HOST", "db2:3307"));
@@ -93,7 +94,7 @@ class PlaceholderTest {
         assertThat(swap.value(Placeholder.FAILED_HOST)).isEqualTo(Optional.empty());
     }
 
-    private static SortedMap<String, String> legacy(HookContext context) {
+    private static SortedMap<String, String> orcVariables(HookContext context) {
         return new TreeMap<>(context.environment().subMap("ORC_", "ORC`"));
     }
 }

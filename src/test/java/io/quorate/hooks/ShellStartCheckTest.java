@@ -31,7 +31,7 @@ class ShellStartCheckTest {
     }
 
     @Test
-    void anUnknownProgramMayRejectTheScript() {
+    void passesIfANonShellProgramStartsButExitsWithAnError() {
         assertThat(ShellStartCheck.failure(settings("false", "true"))).isEmpty();
     }
 

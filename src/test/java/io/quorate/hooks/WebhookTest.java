@@ -52,9 +52,9 @@ class WebhookTest {
 
     @Test
     void postsTheEventWithTheHeadersGiven() throws IOException {
-        answering(200, "thanks");
+        respondWith(200, "thanks");
 
-        HookResult result = run(HookPoint.POST_FAILOVER, Contexts.recovered(), HookOptions.DEFAULTS);
+        HookResult result = run(HookPoint.POST_FAILOVER, SampleHookContexts.recovered(), HookOptions.DEFAULTS);
 
         assertThat(result).isInstanceOf(HookResult.Passed.class);
         Request request = requests.get(0);
@@ -69,9 +69,9 @@ class WebhookTest {
 
     @Test
     void redactsSecretsThatTheServerEchoes() {
-        answering(403, "s3cr3t-token is not allowed at /hidden/path");
+        respondWith(403, "s3cr3t-token is not allowed at /hidden/path");
 
-        HookResult result = run(HookPoint.PRE_FAILOVER, Contexts.deadPrimary(), HookOptions.DEFAULTS);
+        HookResult result = run(HookPoint.PRE_FAILOVER, SampleHookContexts.deadPrimary(), HookOptions.DEFAULTS);
 
         assertThat(result.veto().orElseThrow())
                 .contains("was answered with status 403")
@@ -81,11 +81,11 @@ class WebhookTest {
 
     @Test
     void retriesAfterAServerError() {
-        server.createContext("/", exchange -> answer(exchange, requests.size() < 2 ? 503 : 204, ""));
+        server.createContext("/", exchange -> recordAndRespond(exchange, requests.size() < 2 ? 503 : 204, ""));
 
         HookResult result = run(
                 HookPoint.PRE_FAILOVER,
-                Contexts.deadPrimary(),
+                SampleHookContexts.deadPrimary(),
                 HookOptionsTest.options(Optional.empty(), Optional.empty(), 5));
 
         assertThat(result).isInstanceOf(HookResult.Passed.class);
@@ -94,11 +94,11 @@ class WebhookTest {
 
     @Test
     void doesNotRetryAfterAClientError() {
-        answering(400, "what?");
+        respondWith(400, "what?");
 
         run(
                 HookPoint.PRE_FAILOVER,
-                Contexts.deadPrimary(),
+                SampleHookContexts.deadPrimary(),
                 HookOptionsTest.options(Optional.empty(), Optional.empty(), 5));
 
         assertThat(requests).hasSize(1);
@@ -108,10 +108,10 @@ class WebhookTest {
     void aRedirectionIsNotFollowed() {
         server.createContext("/", exchange -> {
             exchange.getResponseHeaders().add("Location", "http://127.0.0.1:" + port() + "/elsewhere");
-            answer(exchange, 302, "");
+            recordAndRespond(exchange, 302, "");
         });
 
-        HookResult result = run(HookPoint.PRE_FAILOVER, Contexts.deadPrimary(), HookOptions.DEFAULTS);
+        HookResult result = run(HookPoint.PRE_FAILOVER, SampleHookContexts.deadPrimary(), HookOptions.DEFAULTS);
 
         assertThat(result.veto().orElseThrow()).contains("status 302");
         assertThat(requests).hasSize(1);
@@ -119,10 +119,10 @@ class WebhookTest {
 
     @Test
     void anUnresponsiveServerTimesOut() {
-        CountDownLatch never = new CountDownLatch(1);
+        CountDownLatch neverReleased = new CountDownLatch(1);
         server.createContext("/", exchange -> {
             try {
-                never.await();
+                neverReleased.await();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
@@ -130,7 +130,7 @@ class WebhookTest {
 
         HookResult result = run(
                 HookPoint.PRE_FAILOVER,
-                Contexts.deadPrimary(),
+                SampleHookContexts.deadPrimary(),
                 HookOptionsTest.options(Optional.of(Duration.ofMillis(300)), Optional.empty(), 1));
 
         assertThat(result.outcomes().get(0).ending()).isInstanceOf(HookOutcome.NoResponse.class);
@@ -151,7 +151,7 @@ class WebhookTest {
             }
         });
 
-        HookResult result = run(HookPoint.POST_FAILOVER, Contexts.recovered(), HookOptions.DEFAULTS);
+        HookResult result = run(HookPoint.POST_FAILOVER, SampleHookContexts.recovered(), HookOptions.DEFAULTS);
 
         assertThat(result).isInstanceOf(HookResult.Passed.class);
         assertThat(result.outcomes().get(0).outputTail()).hasSize(OutputTail.MAX_BYTES);
@@ -162,17 +162,17 @@ class WebhookTest {
         int port = port();
         server.stop(0);
 
-        HookResult result = run(HookPoint.PRE_FAILOVER, Contexts.deadPrimary(), HookOptions.DEFAULTS);
+        HookResult result = run(HookPoint.PRE_FAILOVER, SampleHookContexts.deadPrimary(), HookOptions.DEFAULTS);
 
         assertThat(result.veto().orElseThrow()).contains("was not answered (connection refused");
         assertThat(events).anyMatch(line -> line.contains("127.0.0.1:" + port));
     }
 
-    private void answering(int status, String text) {
-        server.createContext("/", exchange -> answer(exchange, status, text));
+    private void respondWith(int status, String text) {
+        server.createContext("/", exchange -> recordAndRespond(exchange, status, text));
     }
 
-    private void answer(HttpExchange exchange, int status, String text) throws IOException {
+    private void recordAndRespond(HttpExchange exchange, int status, String text) throws IOException {
         String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
         requests.add(new Request(body, Map.copyOf(exchange.getRequestHeaders())));
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);

@@ -6,7 +6,7 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.quorate.client.ClientTls;
 import io.quorate.cluster.Certificates;
-import io.quorate.cluster.Certificates.Issued;
+import io.quorate.cluster.Certificates.IssuedCertificate;
 import io.quorate.config.ConfigEnvironment;
 import io.quorate.config.Configuration;
 import io.quorate.config.ConfigurationLoader;
@@ -31,11 +31,11 @@ class WebhookTlsTest {
         Certificates certificates = new Certificates(folder);
         certificates.createAuthority("ours");
         certificates.createAuthority("theirs");
-        Issued issued = certificates.certificate("ours", "server", "IP:127.0.0.1");
+        IssuedCertificate issuedCertificate = certificates.issue("ours", "server", "IP:127.0.0.1");
         List<String> tokens = Collections.synchronizedList(new ArrayList<>());
         HttpsServer server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.setHttpsConfigurator(new HttpsConfigurator(
-                ClientTls.context(Optional.empty(), "", Optional.of(issued.chain()), Optional.of(issued.key()))));
+        server.setHttpsConfigurator(new HttpsConfigurator(ClientTls.context(
+                Optional.empty(), "", Optional.of(issuedCertificate.chain()), Optional.of(issuedCertificate.key()))));
         server.createContext("/", exchange -> {
             tokens.add(exchange.getRequestHeaders().getFirst("Authorization"));
             exchange.sendResponseHeaders(204, -1);
@@ -67,6 +67,6 @@ class WebhookTlsTest {
                 .configuration()
                 .orElseThrow();
         return HookRunner.of(ToHooks.settings(configuration))
-                .run(HookPoint.PRE_FAILOVER, Contexts.deadPrimary(), event -> {});
+                .run(HookPoint.PRE_FAILOVER, SampleHookContexts.deadPrimary(), event -> {});
     }
 }

@@ -25,9 +25,9 @@ class AcknowledgementsTest {
     void failOver() {
         node = new TestNode();
         PastRecoveries past = new PastRecoveries(node.log);
-        past.recovered(RecoveryKind.INTERMEDIATE_SOURCE, "db5:3306", "db6:3306");
-        past.recovered("db7:3306", "db8:3306");
-        past.recovered("db9:3306", "db10:3306");
+        past.addCompleted(RecoveryKind.INTERMEDIATE_SOURCE, "db5:3306", "db6:3306");
+        past.addCompleted("db7:3306", "db8:3306");
+        past.addCompleted("db9:3306", "db10:3306");
         node.readModel.publish(Topologies.parse("db8 primary writable\n+ db6", TestNode.NOW));
     }
 
@@ -36,7 +36,7 @@ class AcknowledgementsTest {
         node.close();
     }
 
-    private List<String> acknowledged() {
+    private List<String> acknowledgedUids() {
         return node.log.state().recoveries().recoveries().stream()
                 .filter(r -> r.acknowledgement().isPresent())
                 .map(RecoveryRecord::uid)
@@ -48,14 +48,14 @@ class AcknowledgementsTest {
     void findsTheFailoverByTheCurrentOrFormerClusterName(String target) {
         TestNode.Response response = node.get("/api/ack-recovery/" + target + "?comment=seen");
         assertThat(response.json().path("Message").asText()).isEqualTo("Acknowledged 1 recovery");
-        assertThat(acknowledged()).containsExactly("u2");
+        assertThat(acknowledgedUids()).containsExactly("u2");
     }
 
     @Test
     void reportsZeroWhenNothingIsLeftToAcknowledge() {
         node.get("/api/ack-recovery/cluster/db8:3306?comment=seen");
-        TestNode.Response again = node.get("/api/ack-recovery/cluster/db8:3306?comment=seen");
-        assertThat(again.json().path("Message").asText())
+        TestNode.Response secondResponse = node.get("/api/ack-recovery/cluster/db8:3306?comment=seen");
+        assertThat(secondResponse.json().path("Message").asText())
                 .isEqualTo("Acknowledged 0 recoveries: none of db8:3306 is left to acknowledge");
     }
 
@@ -63,14 +63,14 @@ class AcknowledgementsTest {
     @CsvSource({"cluster, db8:3306", "cluster, db7:3306", "instance, db8:3306", "instance, db7:3306"})
     void v2AcknowledgesByClusterOrInstance(String field, String name) {
         String body = "{\"" + field + "\":\"" + name + "\",\"comment\":\"seen\"}";
-        assertThat(count("acknowledgements?dryRun=true", body)).isEqualTo(1);
-        assertThat(acknowledged()).isEmpty();
-        assertThat(count("acknowledgements", body)).isEqualTo(1);
-        assertThat(acknowledged()).containsExactly("u2");
-        assertThat(count("acknowledgements", body)).isZero();
+        assertThat(postAndReadCount("acknowledgements?dryRun=true", body)).isEqualTo(1);
+        assertThat(acknowledgedUids()).isEmpty();
+        assertThat(postAndReadCount("acknowledgements", body)).isEqualTo(1);
+        assertThat(acknowledgedUids()).containsExactly("u2");
+        assertThat(postAndReadCount("acknowledgements", body)).isZero();
     }
 
-    private int count(String target, String body) {
+    private int postAndReadCount(String target, String body) {
         return node.send(HttpRequest.create("/api/v2/" + target)
                         .withMethod(HttpMethods.POST)
                         .withEntity(body))

@@ -17,10 +17,10 @@ import org.junit.jupiter.api.Test;
 /** Pins the names of API v2. {@code -Dquorate.write=true} adds new names to the list and never removes one. */
 class ApiNamesTest {
 
-    private static final Path DECLARED = Path.of("src/test/resources/compatibility/api-v2-names.txt");
+    private static final Path PINNED_NAMES_FILE = Path.of("src/test/resources/compatibility/api-v2-names.txt");
 
     @Test
-    void noDeclaredNameChanges() throws IOException {
+    void everyPinnedNameStillExists() throws IOException {
         Set<String> current = new TreeSet<>();
         try (TestNode node = new TestNode()) {
             node.get("/api/v2/openapi.json")
@@ -30,7 +30,8 @@ class ApiNamesTest {
                         String field = "field " + schema + "." + name;
                         current.add(field);
                         property.findValues("enum")
-                                .forEach(words -> words.forEach(word -> current.add(field + " = " + word.asText())));
+                                .forEach(enumValues -> enumValues.forEach(
+                                        enumValue -> current.add(field + " = " + enumValue.asText())));
                     }));
         }
         for (OperationKind kind : OperationCatalog.ALL) {
@@ -42,12 +43,12 @@ class ApiNamesTest {
         Stream.of(ProblemCode.values()).forEach(code -> current.add("problem " + code.apiName() + " " + code.status()));
         Stream.of(RefusalCode.values()).forEach(code -> current.add("refusal " + code.apiName()));
 
-        Set<String> declared = new TreeSet<>(Files.readAllLines(DECLARED));
+        Set<String> pinnedNames = new TreeSet<>(Files.readAllLines(PINNED_NAMES_FILE));
         if (Boolean.getBoolean("quorate.write")) {
-            declared.addAll(current);
-            Files.write(DECLARED, declared);
+            pinnedNames.addAll(current);
+            Files.write(PINNED_NAMES_FILE, pinnedNames);
         }
-        assertThat(declared)
+        assertThat(pinnedNames)
                 .isNotEmpty()
                 .filteredOn(name -> !current.contains(name))
                 .isEmpty();

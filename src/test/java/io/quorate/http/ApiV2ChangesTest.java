@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests the API v2 endpoints that change state, and validates the responses against the OpenAPI document. */
 class ApiV2ChangesTest {
 
-    private static final String REASON = "{\"reason\":\"a new disk\"}";
+    private static final String REASON_BODY = "{\"reason\":\"a new disk\"}";
 
     private TestNode node;
     private OpenApiValidator openApiValidator;
@@ -76,8 +76,8 @@ class ApiV2ChangesTest {
                 "tags/role|{\"value\":\"reports\"}|value|reports",
                 "tags/empty|{\"value\":\"\"}|value|``",
             })
-    void setsReadsAndRemovesInstanceMetadata(String note, String body, String field, String value) {
-        String target = "instances/db2:3306/" + note;
+    void setsReadsAndRemovesInstanceMetadata(String metadataPath, String body, String field, String value) {
+        String target = "instances/db2:3306/" + metadataPath;
         assertThat(problemCode(get(target))).isEqualTo("not-set");
         TestNode.Response put = send("PUT", target, body);
         assertThat(put.status()).as(put.body()).isEqualTo(200);
@@ -90,7 +90,7 @@ class ApiV2ChangesTest {
 
     @Test
     void includesMetadataInTheInstanceAndFiltersByIt() {
-        send("PUT", "instances/db2:3306/downtime", REASON);
+        send("PUT", "instances/db2:3306/downtime", REASON_BODY);
         send("PUT", "instances/db3:3306/tags/role", "{\"value\":\"reports\"}");
         assertThat(get("instances/db2:3306").json().at("/notes/downtime/until").asText())
                 .isEqualTo("2026-03-01T10:30:30Z");
@@ -109,7 +109,7 @@ class ApiV2ChangesTest {
     @Test
     void dryRunChangesNothing() {
         for (String[] dryRun : new String[][] {
-            {"PUT", "instances/db2:3306/downtime", REASON},
+            {"PUT", "instances/db2:3306/downtime", REASON_BODY},
             {"PUT", "instances/db2:3306/tags/a", "{\"value\":\"b\"}"},
             {"DELETE", "instances/db2:3306", ""},
             {"DELETE", "clusters/shop", ""},
@@ -119,7 +119,7 @@ class ApiV2ChangesTest {
             {"POST", "instances", "{\"instance\":\"new1:3306\"}"},
             {"DELETE", "tags/a", ""},
         }) {
-            HttpResponse response = node.raw(request(dryRun[0], dryRun[1] + "?dryRun=true", dryRun[2]));
+            HttpResponse response = node.sendRaw(request(dryRun[0], dryRun[1] + "?dryRun=true", dryRun[2]));
             assertThat(response.status().isSuccess()).as(dryRun[1]).isTrue();
             assertThat(response.getHeader("X-Quorate-Dry-Run").map(HttpHeader::value))
                     .contains("true");
@@ -147,23 +147,26 @@ class ApiV2ChangesTest {
 
     @Test
     void appliesARepeatedRequestOnce() {
-        HttpRequest first = request("PUT", "instances/db2:3306/maintenance", REASON)
+        HttpRequest first = request("PUT", "instances/db2:3306/maintenance", REASON_BODY)
                 .addHeader(RawHeader.create("Idempotency-Key", "once"));
         String body = send(first).body();
         assertThat(send(first).body()).isEqualTo(body);
-        HttpResponse again = node.raw(first);
-        assertThat(again.status().intValue()).isEqualTo(200);
-        assertThat(again.getHeader("X-Request-Id").map(HttpHeader::value)).contains("once");
+        HttpResponse repeatedResponse = node.sendRaw(first);
+        assertThat(repeatedResponse.status().intValue()).isEqualTo(200);
+        assertThat(repeatedResponse.getHeader("X-Request-Id").map(HttpHeader::value))
+                .contains("once");
         assertThat(node.log.proposed()).hasSize(1);
     }
 
     @Test
     void appliesDifferentChangesThatShareARequestId() {
         RawHeader id = RawHeader.create("Idempotency-Key", "once");
-        assertThat(send(request("PUT", "instances/db2:3306/downtime", REASON).addHeader(id))
+        assertThat(send(request("PUT", "instances/db2:3306/downtime", REASON_BODY)
+                                .addHeader(id))
                         .status())
                 .isEqualTo(200);
-        assertThat(send(request("PUT", "instances/db3:3306/downtime", REASON).addHeader(id))
+        assertThat(send(request("PUT", "instances/db3:3306/downtime", REASON_BODY)
+                                .addHeader(id))
                         .status())
                 .isEqualTo(200);
         assertThat(get("instances/db3:3306/downtime").status()).isEqualTo(200);
@@ -174,7 +177,7 @@ class ApiV2ChangesTest {
     }
 
     @Test
-    void refusesIfMatchWhereItIsUnsupported() {
+    void refusesTheIfMatchHeaderOnEndpointsThatDoNotSupportIt() {
         TestNode.Response response =
                 send(request("POST", "topology-snapshots", "").addHeader(RawHeader.create("If-Match", "\"x\"")));
         assertThat(response.status()).isEqualTo(400);
@@ -184,15 +187,15 @@ class ApiV2ChangesTest {
     @Test
     void ifMatchRefusesAStaleEtag() {
         String target = "clusters/db1:3306/alias";
-        String tag = node.raw(HttpRequest.GET("/api/v2/" + target))
+        String etag = node.sendRaw(HttpRequest.GET("/api/v2/" + target))
                 .getHeader("ETag")
                 .map(HttpHeader::value)
                 .orElseThrow();
         HttpRequest change =
-                request("PUT", target, "{\"alias\":\"store\"}").addHeader(RawHeader.create("If-Match", tag));
+                request("PUT", target, "{\"alias\":\"store\"}").addHeader(RawHeader.create("If-Match", etag));
         assertThat(send(change).status()).isEqualTo(200);
-        TestNode.Response late = send(change.withEntity("{\"alias\":\"market\"}"));
-        assertThat(late.status()).isEqualTo(412);
+        TestNode.Response staleResponse = send(change.withEntity("{\"alias\":\"market\"}"));
+        assertThat(staleResponse.status()).isEqualTo(412);
         assertThat(get("clusters/db1:3306").json().path("alias").asText()).isEqualTo("store");
     }
 
@@ -247,8 +250,8 @@ class ApiV2ChangesTest {
 
     @Test
     void recoversOnRequest() {
-        TestNode.Response done = send("POST", "recoveries", "{\"instance\":\"db1:3306\",\"candidate\":\"db3\"}");
-        assertThat(done.json().path("promoted").asText()).isEqualTo("db3:3306");
+        TestNode.Response recovered = send("POST", "recoveries", "{\"instance\":\"db1:3306\",\"candidate\":\"db3\"}");
+        assertThat(recovered.json().path("promoted").asText()).isEqualTo("db3:3306");
         TestNode.Response refused = send("POST", "recoveries", "{\"instance\":\"pay1:3306\",\"skipHooks\":true}");
         assertThat(refused.status()).isEqualTo(422);
         assertThat(problemCode(refused)).isEqualTo("not-recovered");
@@ -315,17 +318,17 @@ class ApiV2ChangesTest {
     @Test
     void returns503WithoutQuorum() {
         node.log.loseQuorum();
-        HttpResponse response = node.raw(request("PUT", "instances/db2:3306/downtime", REASON));
+        HttpResponse response = node.sendRaw(request("PUT", "instances/db2:3306/downtime", REASON_BODY));
         assertThat(response.status().intValue()).isEqualTo(503);
         assertThat(response.getHeader("Retry-After").map(HttpHeader::value)).contains("1");
-        assertThat(problemCode(send("PUT", "instances/db2:3306/downtime", REASON)))
+        assertThat(problemCode(send("PUT", "instances/db2:3306/downtime", REASON_BODY)))
                 .isEqualTo("no-leader");
     }
 
     @Test
     void returns504WhenTheOutcomeIsUnknown() {
         node.log.makeOutcomesUnknown();
-        TestNode.Response response = send(request("PUT", "instances/db2:3306/downtime", REASON)
+        TestNode.Response response = send(request("PUT", "instances/db2:3306/downtime", REASON_BODY)
                 .addHeader(RawHeader.create("X-Request-Id", "mine")));
         assertThat(response.status()).isEqualTo(504);
         assertThat(problemCode(response)).isEqualTo("outcome-unknown");
@@ -340,11 +343,12 @@ class ApiV2ChangesTest {
     void readOnlyModeAllowsReadsAndRefusesChanges() {
         Authentication readOnly =
                 new Authentication(Authentication.Method.NONE, true, "", "", "", List.of(), List.of());
-        try (TestNode other = new TestNode(settings(readOnly))) {
-            TestNode.Response response = other.send(request("PUT", "instances/db2:3306/downtime", REASON));
+        try (TestNode configuredNode = new TestNode(settings(readOnly))) {
+            TestNode.Response response =
+                    configuredNode.send(request("PUT", "instances/db2:3306/downtime", REASON_BODY));
             assertThat(response.status()).isEqualTo(403);
             assertThat(problemCode(response)).isEqualTo("not-permitted");
-            assertThat(other.get("/api/v2/clusters").status()).isEqualTo(200);
+            assertThat(configuredNode.get("/api/v2/clusters").status()).isEqualTo(200);
         }
     }
 
@@ -352,8 +356,8 @@ class ApiV2ChangesTest {
     void returns401WithoutCredentials() {
         Authentication basic =
                 new Authentication(Authentication.Method.BASIC, false, "eva", "secret", "", List.of(), List.of());
-        try (TestNode other = new TestNode(settings(basic))) {
-            TestNode.Response response = other.get("/api/v2/clusters");
+        try (TestNode configuredNode = new TestNode(settings(basic))) {
+            TestNode.Response response = configuredNode.get("/api/v2/clusters");
             assertThat(response.status()).isEqualTo(401);
             assertThat(response.contentType()).isEqualTo("application/problem+json");
             assertThat(problemCode(response)).isEqualTo("not-authenticated");

@@ -23,7 +23,7 @@ class ApiV2HostileRequestsTest {
     private static final int REQUESTS = 1_500;
     private static final long SEED = 20_261;
 
-    private static final List<String> TEXTS = List.of(
+    private static final List<String> PARAMETER_VALUES = List.of(
             "db1:3306",
             "db2",
             "shop",
@@ -82,7 +82,7 @@ class ApiV2HostileRequestsTest {
         return texts.get(random.nextInt(texts.size()));
     }
 
-    private static String encoded(String text) {
+    private static String urlEncode(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
@@ -126,7 +126,7 @@ class ApiV2HostileRequestsTest {
     private String fillPlaceholders(String template) {
         String path = template;
         while (path.contains("{")) {
-            String value = encoded(pick(TEXTS)).replace("..", "%2E%2E");
+            String value = urlEncode(pick(PARAMETER_VALUES)).replace("..", "%2E%2E");
             path = path.substring(0, path.indexOf('{')) + value + path.substring(path.indexOf('}') + 1);
         }
         return path;
@@ -137,7 +137,7 @@ class ApiV2HostileRequestsTest {
         if (random.nextInt(3) == 0 || names[0].isEmpty()) {
             return random.nextInt(4) == 0 ? "?nothing=" + pick(List.of("", "1", "&&&")) : "";
         }
-        return "?" + names[random.nextInt(names.length)] + "=" + encoded(pick(TEXTS));
+        return "?" + names[random.nextInt(names.length)] + "=" + urlEncode(pick(PARAMETER_VALUES));
     }
 
     private HttpRequest request(String method, String target) {

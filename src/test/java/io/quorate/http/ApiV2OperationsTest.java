@@ -69,8 +69,8 @@ class ApiV2OperationsTest {
         InstanceKey db3 = SampleServers.key("db3");
         Relocate relocate = new Relocate(db2, db3);
         String body = "{\"operation\":\"relocate\",\"instance\":\"db2\",\"target\":\"db3\"}";
-        try (TestNode other = new TestNode()) {
-            other.operations.willReport(new OperationReport.Previewed(
+        try (TestNode scriptedNode = new TestNode()) {
+            scriptedNode.operations.willReport(new OperationReport.Previewed(
                     relocate,
                     new Preview(
                             "plan-1",
@@ -79,20 +79,20 @@ class ApiV2OperationsTest {
                             "db1:3306\n+ db3:3306\n  + db2:3306\n",
                             Map.of(),
                             List.of())));
-            JsonNode plan = postExpecting(other, "?dryRun=true", body, 200);
+            JsonNode plan = postExpecting(scriptedNode, "?dryRun=true", body, 200);
             assertThat(plan.at("/steps/0/statements/0").asText()).isEqualTo("STOP REPLICA");
             assertThat(plan.path("tree").size()).isEqualTo(3);
-            other.operations.willReport(
+            scriptedNode.operations.willReport(
                     new OperationReport.Ended(relocate, Prediction.of(db2, db3), new PlanReport(List.of(), Map.of())));
-            JsonNode done = postExpecting(other, "", body, 200);
-            assertThat(done.path("isDone").asBoolean()).isTrue();
-            assertThat(done.at("/moved/0").asText()).isEqualTo("db2:3306");
-            other.operations.willReport(new OperationReport.Refused(
+            JsonNode result = postExpecting(scriptedNode, "", body, 200);
+            assertThat(result.path("isDone").asBoolean()).isTrue();
+            assertThat(result.at("/moved/0").asText()).isEqualTo("db2:3306");
+            scriptedNode.operations.willReport(new OperationReport.Refused(
                     relocate, Refusal.of(RefusalCode.LOCKED, "db2:3306 is in maintenance, by eva: a new disk")));
-            assertThat(postExpecting(other, "", body, 409).path("type").asText())
+            assertThat(postExpecting(scriptedNode, "", body, 409).path("type").asText())
                     .isEqualTo("urn:quorate:problem:locked");
-            other.operations.willReport(new OperationReport.Broken(relocate, "an error of this program"));
-            assertThat(postExpecting(other, "", body, 500).path("type").asText())
+            scriptedNode.operations.willReport(new OperationReport.Broken(relocate, "an error of this program"));
+            assertThat(postExpecting(scriptedNode, "", body, 500).path("type").asText())
                     .isEqualTo("urn:quorate:problem:internal-error");
         }
     }

@@ -35,7 +35,7 @@ class ApiV2OverHttpIT {
         nodes = new RaftNodes(folder, 3);
         await().atMost(Duration.ofSeconds(60)).until(() -> currentFollowers().size() == 2);
         HttpResponse<String> document =
-                raw(HttpRequest.newBuilder(), nodes.members().get(0), "/api/v2/openapi.json");
+                sendWithoutValidation(HttpRequest.newBuilder(), nodes.members().get(0), "/api/v2/openapi.json");
         openApiValidator = new OpenApiValidator(MAPPER.readTree(document.body()));
     }
 
@@ -44,7 +44,7 @@ class ApiV2OverHttpIT {
         nodes.close();
     }
 
-    private static HttpResponse<String> raw(HttpRequest.Builder request, Member member, String path) {
+    private static HttpResponse<String> sendWithoutValidation(HttpRequest.Builder request, Member member, String path) {
         try {
             return CLIENT.send(
                     request.uri(URI.create(member.uri() + path)).build(), HttpResponse.BodyHandlers.ofString());
@@ -64,7 +64,7 @@ class ApiV2OverHttpIT {
         if (headers.length > 0) {
             request.headers(headers);
         }
-        HttpResponse<String> response = raw(request, member, "/api/v2/" + path);
+        HttpResponse<String> response = sendWithoutValidation(request, member, "/api/v2/" + path);
         openApiValidator.check(
                 method,
                 "/api/v2/" + path,
@@ -86,10 +86,10 @@ class ApiV2OverHttpIT {
 
     private static List<Member> currentFollowers() {
         return nodes.members().stream()
-                .filter(member -> raw(HttpRequest.newBuilder(), member, "/api/raft-state")
+                .filter(member -> sendWithoutValidation(HttpRequest.newBuilder(), member, "/api/raft-state")
                                 .body()
                                 .equals("\"Follower\"")
-                        && raw(HttpRequest.newBuilder(), member, "/api/raft-health")
+                        && sendWithoutValidation(HttpRequest.newBuilder(), member, "/api/raft-health")
                                         .statusCode()
                                 == 200)
                 .toList();
@@ -98,17 +98,18 @@ class ApiV2OverHttpIT {
     @Test
     void changeThroughAFollowerIsVisibleLocallyAndInLeaderReads() {
         for (Member member : awaitFollowers()) {
-            String tag = "instances/db1:3306/tags/by-" + member.uri().replaceAll("\\D", "");
-            HttpResponse<String> put = send("PUT", member, tag, "{\"value\":\"yes\"}");
+            String tagPath = "instances/db1:3306/tags/by-" + member.uri().replaceAll("\\D", "");
+            HttpResponse<String> put = send("PUT", member, tagPath, "{\"value\":\"yes\"}");
             assertThat(put.statusCode()).as(put.body()).isEqualTo(200);
             assertThat(put.headers().firstValue("X-Request-Id")).isPresent();
-            assertThat(get(member, tag).body()).isEqualTo(put.body());
+            assertThat(get(member, tagPath).body()).isEqualTo(put.body());
             for (Member other : nodes.members()) {
-                assertThat(send("GET", other, tag + "?consistency=leader", "").body())
+                assertThat(send("GET", other, tagPath + "?consistency=leader", "")
+                                .body())
                         .isEqualTo(put.body());
             }
-            assertThat(send("DELETE", member, tag, "").statusCode()).isEqualTo(204);
-            assertThat(get(member, tag).statusCode()).isEqualTo(404);
+            assertThat(send("DELETE", member, tagPath, "").statusCode()).isEqualTo(204);
+            assertThat(get(member, tagPath).statusCode()).isEqualTo(404);
         }
     }
 
@@ -124,26 +125,28 @@ class ApiV2OverHttpIT {
                     "maintenance-of-db2");
             assertThat(put.statusCode()).as(put.body()).isEqualTo(200);
         }
-        HttpResponse<String> another =
+        HttpResponse<String> conflictingResponse =
                 send("PUT", awaitFollowers().get(0), "instances/db2:3306/maintenance", "{\"reason\":\"mine\"}");
-        assertThat(another.statusCode()).as(another.body()).isEqualTo(409);
-        assertThat(another.headers().firstValue("Content-Type")).contains("application/problem+json");
+        assertThat(conflictingResponse.statusCode())
+                .as(conflictingResponse.body())
+                .isEqualTo(409);
+        assertThat(conflictingResponse.headers().firstValue("Content-Type")).contains("application/problem+json");
     }
 
     @Test
     void conditionalRequestsWorkAcrossNodes() {
         Member follower = awaitFollowers().get(0);
         String target = "recoveries/settings";
-        String tag = get(follower, target).headers().firstValue("ETag").orElseThrow();
-        HttpResponse<String> off = send("PUT", follower, target, "{\"isEnabled\":false}", "If-Match", tag);
-        assertThat(off.statusCode()).as(off.body()).isEqualTo(200);
+        String etag = get(follower, target).headers().firstValue("ETag").orElseThrow();
+        HttpResponse<String> disableResponse = send("PUT", follower, target, "{\"isEnabled\":false}", "If-Match", etag);
+        assertThat(disableResponse.statusCode()).as(disableResponse.body()).isEqualTo(200);
         Member other = awaitFollowers().get(1);
-        assertThat(send("PUT", other, target, "{\"isEnabled\":false}", "If-Match", tag)
+        assertThat(send("PUT", other, target, "{\"isEnabled\":false}", "If-Match", etag)
                         .statusCode())
                 .isEqualTo(412);
         assertThat(send("PUT", other, target, "{\"isEnabled\":true}").statusCode())
                 .isEqualTo(200);
-        assertThat(send("GET", other, target, "", "If-None-Match", tag).statusCode())
+        assertThat(send("GET", other, target, "", "If-None-Match", etag).statusCode())
                 .isEqualTo(304);
     }
 

@@ -110,7 +110,7 @@ class ApiV2ReadsTest {
 
     @Test
     void wrongMethodReturns405WithAnAllowHeader() {
-        HttpResponse response = node.raw(
+        HttpResponse response = node.sendRaw(
                 HttpRequest.create("/api/v2/instances/db1:3306/replicas").withMethod(HttpMethods.PUT));
         assertThat(response.status().intValue()).isEqualTo(405);
         assertThat(response.getHeader("Allow").map(HttpHeader::value)).contains("GET, HEAD");
@@ -123,7 +123,8 @@ class ApiV2ReadsTest {
 
     @Test
     void supportsHeadRequests() {
-        HttpResponse response = node.raw(HttpRequest.create("/api/v2/clusters").withMethod(HttpMethods.HEAD));
+        HttpResponse response =
+                node.sendRaw(HttpRequest.create("/api/v2/clusters").withMethod(HttpMethods.HEAD));
         assertThat(response.status().intValue()).isEqualTo(200);
     }
 
@@ -143,10 +144,10 @@ class ApiV2ReadsTest {
 
     @Test
     void linkHeaderPointsToTheNextPage() {
-        HttpResponse response = node.raw(HttpRequest.GET("/api/v2/clusters?limit=1"));
+        HttpResponse response = node.sendRaw(HttpRequest.GET("/api/v2/clusters?limit=1"));
         assertThat(response.getHeader("Link").map(HttpHeader::value))
                 .contains("</api/v2/clusters?limit=1&cursor=ZGIxOjMzMDY>; rel=\"next\"");
-        assertThat(node.raw(HttpRequest.GET("/api/v2/clusters")).getHeader("Link"))
+        assertThat(node.sendRaw(HttpRequest.GET("/api/v2/clusters")).getHeader("Link"))
                 .isEmpty();
     }
 
@@ -169,24 +170,24 @@ class ApiV2ReadsTest {
 
     @Test
     void returns304ForAMatchingEtag() {
-        HttpResponse first = node.raw(HttpRequest.GET("/api/v2/instances/db1:3306"));
-        String tag = first.getHeader("ETag").map(HttpHeader::value).orElseThrow();
-        assertThat(tag).matches("\"[0-9a-f]{24}\"");
-        HttpResponse second = node.raw(
-                HttpRequest.GET("/api/v2/instances/db1:3306").addHeader(RawHeader.create("If-None-Match", "W/" + tag)));
+        HttpResponse first = node.sendRaw(HttpRequest.GET("/api/v2/instances/db1:3306"));
+        String etag = first.getHeader("ETag").map(HttpHeader::value).orElseThrow();
+        assertThat(etag).matches("\"[0-9a-f]{24}\"");
+        HttpResponse second = node.sendRaw(HttpRequest.GET("/api/v2/instances/db1:3306")
+                .addHeader(RawHeader.create("If-None-Match", "W/" + etag)));
         assertThat(second.status().intValue()).isEqualTo(304);
         assertThat(second.entity().isKnownEmpty()).isTrue();
-        HttpResponse other = node.raw(
-                HttpRequest.GET("/api/v2/instances/db2:3306").addHeader(RawHeader.create("If-None-Match", tag)));
-        assertThat(other.status().intValue()).isEqualTo(200);
+        HttpResponse otherInstanceResponse = node.sendRaw(
+                HttpRequest.GET("/api/v2/instances/db2:3306").addHeader(RawHeader.create("If-None-Match", etag)));
+        assertThat(otherInstanceResponse.status().intValue()).isEqualTo(200);
     }
 
     @Test
     void compressedResponseHasAWeakEtag() {
-        HttpResponse response =
-                node.raw(HttpRequest.GET("/api/v2/instances").addHeader(RawHeader.create("Accept-Encoding", "gzip")));
+        HttpResponse response = node.sendRaw(
+                HttpRequest.GET("/api/v2/instances").addHeader(RawHeader.create("Accept-Encoding", "gzip")));
         assertThat(response.getHeader("ETag").map(HttpHeader::value))
-                .hasValueSatisfying(tag -> assertThat(tag).startsWith("W/\""));
+                .hasValueSatisfying(etag -> assertThat(etag).startsWith("W/\""));
     }
 
     @Test

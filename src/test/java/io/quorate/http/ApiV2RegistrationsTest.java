@@ -86,9 +86,9 @@ class ApiV2RegistrationsTest {
 
     @Test
     void recordsAllTopologies() {
-        TestNode.Response taken = send("POST", "topology-snapshots", "");
-        assertThat(taken.status()).isEqualTo(201);
-        assertThat(taken.json().path("servers").asInt()).isPositive();
+        TestNode.Response snapshotResponse = send("POST", "topology-snapshots", "");
+        assertThat(snapshotResponse.status()).isEqualTo(201);
+        assertThat(snapshotResponse.json().path("servers").asInt()).isPositive();
         assertThat(node.log.state().topologies().at(TestNode.NOW)).isPresent();
     }
 
@@ -115,8 +115,8 @@ class ApiV2RegistrationsTest {
 
     @Test
     void listsCandidatesControlReplicasAndAdvertisedHosts() {
-        JsonNode best = get("instances/db1:3306/best-candidate");
-        assertThat(best.path("ranked").size()).isPositive();
+        JsonNode candidateRanking = get("instances/db1:3306/best-candidate");
+        assertThat(candidateRanking.path("ranked").size()).isPositive();
         assertThat(get("clusters/shop/control-replicas").path("items").size()).isPositive();
         assertThat(send("GET", "clusters/shop/control-replicas?purpose=rows", "")
                         .status())
@@ -173,18 +173,20 @@ class ApiV2RegistrationsTest {
 
     @Test
     void prefixesMessagesWithTheConfiguredNodeIdentity() {
-        try (TestNode named = new TestNode(HttpSettings.onLoopback(0).withIdentity("watch-1"))) {
-            assertThat(named.get("/api/refresh/nobody/3306")
+        try (TestNode namedNode = new TestNode(HttpSettings.onLoopback(0).withIdentity("watch-1"))) {
+            assertThat(namedNode
+                            .get("/api/refresh/nobody/3306")
                             .json()
                             .get("Message")
                             .asText())
                     .startsWith("Orchestrator watch-1 says: ");
-            assertThat(named.get("/api/tag/db1/3306?tag=a")
+            assertThat(namedNode
+                            .get("/api/tag/db1/3306?tag=a")
                             .json()
                             .get("Message")
                             .asText())
                     .startsWith("Orchestrator watch-1 says: ");
-            assertThat(named.get("/api/clusters").body()).startsWith("[");
+            assertThat(namedNode.get("/api/clusters").body()).startsWith("[");
         }
     }
 }

@@ -19,16 +19,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests the origin that audit records show. Requests are passed in memory, so the addresses are only request attributes. */
 class AuditOriginTest {
 
-    private final FakeNodeCluster group = FakeNodeCluster.ofThree();
-    private final TestNode node = TestNode.audited(group);
+    private final FakeNodeCluster raftCluster = FakeNodeCluster.ofThree();
+    private final TestNode node = TestNode.audited(raftCluster);
 
     @AfterEach
     void stop() {
         node.close();
     }
 
-    private void send(String from, HttpRequest request) throws UnknownHostException {
-        node.send(request.addAttribute(AttributeKeys.remoteAddress, RemoteAddress.create(InetAddress.getByName(from))));
+    private void send(String remoteAddress, HttpRequest request) throws UnknownHostException {
+        node.send(request.addAttribute(
+                AttributeKeys.remoteAddress, RemoteAddress.create(InetAddress.getByName(remoteAddress))));
     }
 
     private List<AuditRecord> records() {
@@ -45,15 +46,16 @@ class AuditOriginTest {
         "10.0.0.1, n1, 10.0.0.7, 10.0.0.1",
         "10.0.0.2, n2, the boss, 10.0.0.2"
     })
-    void trustsXForwardedForOnlyFromARaftPeer(String from, String member, String claimed, String recorded)
+    void trustsXForwardedForOnlyFromARaftPeer(
+            String remoteAddress, String member, String forwardedFor, String expectedOrigin)
             throws UnknownHostException {
-        group.put("named", "localhost:10008", "http://localhost:3000", true);
+        raftCluster.put("named", "localhost:10008", "http://localhost:3000", true);
         send(
-                from,
+                remoteAddress,
                 HttpRequest.GET("/api/tag/db1/3306/a/b")
                         .addHeader(RawHeader.create("X-Quorate-Forwarded", member))
-                        .addHeader(RawHeader.create("X-Forwarded-For", "10.9.9.9, " + claimed)));
-        assertThat(records()).extracting(AuditRecord::by).containsExactly(recorded);
+                        .addHeader(RawHeader.create("X-Forwarded-For", "10.9.9.9, " + forwardedFor)));
+        assertThat(records()).extracting(AuditRecord::by).containsExactly(expectedOrigin);
     }
 
     @Test

@@ -38,10 +38,10 @@ class ByteBoundsTest {
     }
 
     @Test
-    void stalledClientsShareOneLimitAndDoNotAffectAReader() {
+    void stalledClientsShareOneByteLimitAndDoNotBlockAnActiveClient() {
         EventBuffers buffers = new EventBuffers(1_000_000, HttpThreads.requests(node.system));
         List<EventBuffers.Client> clients = new ArrayList<>();
-        SinkQueueWithCancel<ByteString> reader = connect(buffers, clients);
+        SinkQueueWithCancel<ByteString> activeClient = connect(buffers, clients);
         for (int i = 0; i < 50; i++) {
             connect(buffers, clients);
         }
@@ -52,7 +52,7 @@ class ByteBoundsTest {
             assertThat(buffers.usedBytes()).isLessThanOrEqualTo(1_000_000);
             StringBuilder read = new StringBuilder();
             while (read.length() < event.length()) {
-                read.append(TestNode.await(reader.pull()).orElseThrow().utf8String());
+                read.append(TestNode.await(activeClient.pull()).orElseThrow().utf8String());
             }
             assertThat(read.toString()).isEqualTo(event);
         }
@@ -72,14 +72,15 @@ class ByteBoundsTest {
         budget.read(strict, 1_000, body -> pending);
 
         for (HttpRequest request : List.of(strict, chunked)) {
-            assertThatThrownBy(() -> size(budget, request, 1_000)).hasRootCauseInstanceOf(LogUnavailable.class);
-            assertThatThrownBy(() -> size(budget, request, 300)).hasRootCauseInstanceOf(RequestBodies.TooLong.class);
+            assertThatThrownBy(() -> readBodySize(budget, request, 1_000)).hasRootCauseInstanceOf(LogUnavailable.class);
+            assertThatThrownBy(() -> readBodySize(budget, request, 300))
+                    .hasRootCauseInstanceOf(RequestBodies.TooLong.class);
         }
         pending.complete(0);
-        assertThat(size(budget, chunked, 1_000)).isEqualTo(1_000);
+        assertThat(readBodySize(budget, chunked, 1_000)).isEqualTo(1_000);
     }
 
-    private static int size(BodyBudget budget, HttpRequest request, int maxBytes) {
+    private static int readBodySize(BodyBudget budget, HttpRequest request, int maxBytes) {
         return TestNode.await(budget.read(request, maxBytes, body -> CompletableFuture.completedFuture(body.size())));
     }
 
@@ -93,7 +94,7 @@ class ByteBoundsTest {
                     .isEqualTo(Json.bytes(HraftdJson.list(node.log.state().keyValues(), "", limit)));
         }
         assertThat(IntStream.range(0, 12)
-                        .map(unread -> node.raw(HttpRequest.GET("/hraftd/list"))
+                        .map(attempt -> node.sendRaw(HttpRequest.GET("/hraftd/list"))
                                 .status()
                                 .intValue()))
                 .startsWith(200)

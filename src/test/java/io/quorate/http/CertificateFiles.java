@@ -18,10 +18,10 @@ public record CertificateFiles(Path folder) {
     }
 
     /** Creates {@code name.pem} and {@code name-key.pem}. */
-    public CertificateFiles sign(String name, String unit) throws IOException, InterruptedException {
+    public CertificateFiles sign(String name, String organizationalUnit) throws IOException, InterruptedException {
         Files.writeString(folder.resolve(name + ".ext"), "subjectAltName=IP:127.0.0.1\n");
-        openssl("req -newkey rsa:2048 -nodes -subj /O=shop/OU=" + unit + "/CN=" + name + " -keyout " + name
-                + "-key.pem -out " + name + ".csr");
+        openssl("req -newkey rsa:2048 -nodes -subj /O=shop/OU=" + organizationalUnit + "/CN=" + name + " -keyout "
+                + name + "-key.pem -out " + name + ".csr");
         openssl("x509 -req -days 2 -in " + name + ".csr -CA ca.pem -CAkey ca-key.pem -CAcreateserial -extfile " + name
                 + ".ext -out " + name + ".pem");
         return this;

@@ -55,7 +55,7 @@ class ClientCommandsTest {
         return join(json, ClientCommandsTest::key);
     }
 
-    private static String ownKey(JsonNode json) {
+    private static String instanceKey(JsonNode json) {
         return key(json.get("Key"));
     }
 
@@ -75,8 +75,9 @@ class ClientCommandsTest {
         return json -> json.get(name).asText();
     }
 
-    private static Arguments row(String command, String path, Function<JsonNode, String> filter, String printed) {
-        return Arguments.of(command, path, filter, printed);
+    private static Arguments row(
+            String command, String path, Function<JsonNode, String> filter, String expectedOutput) {
+        return Arguments.of(command, path, filter, expectedOutput);
     }
 
     static Stream<Arguments> readingCommands() {
@@ -89,9 +90,9 @@ class ClientCommandsTest {
                         "all-instances",
                         ClientCommandsTest::keys,
                         "db1:3306 pay1:3306 db2:3306 db3:3306 pay2:3306"),
-                row("instance", "instance/db2/3306", ClientCommandsTest::ownKey, "db2:3306"),
-                row("instance, fuzzy", "instance/y2/3306", ClientCommandsTest::ownKey, "pay2:3306"),
-                row("instance, resolved", "instance/shop-vip/3306", ClientCommandsTest::ownKey, "db1:3306"),
+                row("instance", "instance/db2/3306", ClientCommandsTest::instanceKey, "db2:3306"),
+                row("instance, fuzzy", "instance/y2/3306", ClientCommandsTest::instanceKey, "pay2:3306"),
+                row("instance, resolved", "instance/shop-vip/3306", ClientCommandsTest::instanceKey, "db1:3306"),
                 row("which-master", "instance/db2/3306", j -> key(j.get("MasterKey")), "db1:3306"),
                 row("which-master of a master", "instance/db1/3306", j -> key(j.get("MasterKey")), ":0"),
                 row("which-replicas", "instance-replicas/db1/3306", ClientCommandsTest::keys, "db2:3306 db3:3306"),
@@ -117,15 +118,15 @@ class ClientCommandsTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("readingCommands")
-    void answersReadCommands(String command, String path, Function<JsonNode, String> filter, String printed) {
+    void answersReadCommands(String command, String path, Function<JsonNode, String> filter, String expectedOutput) {
         TestNode.Response response = node.get("/api/" + path);
         assertThat(response.status()).isEqualTo(200);
-        assertThat(filter.apply(response.json())).isEqualTo(printed);
+        assertThat(filter.apply(response.json())).isEqualTo(expectedOutput);
     }
 
     static Stream<Arguments> changingCommands() {
         return Stream.of(
-                row("discover", "discover/new1/3306", j -> ownKey(j.get("Details")), "new1:3306"),
+                row("discover", "discover/new1/3306", j -> instanceKey(j.get("Details")), "new1:3306"),
                 row("async-discover", "async-discover/new1/3306", ClientCommandsTest::details, "null"),
                 row("forget", "forget/db3/3306", ClientCommandsTest::detailsKey, "db3:3306"),
                 row("forget-cluster", "forget-cluster/shop", ClientCommandsTest::details, "null"),
@@ -173,11 +174,11 @@ class ClientCommandsTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("changingCommands")
-    void answersWriteCommands(String command, String path, Function<JsonNode, String> filter, String printed) {
+    void answersWriteCommands(String command, String path, Function<JsonNode, String> filter, String expectedOutput) {
         TestNode.Response response = node.get("/api/" + path);
         assertThat(response.json().get("Code").asText()).isEqualTo("OK");
         assertThat(response.status()).isEqualTo(200);
-        assertThat(filter.apply(response.json())).isEqualTo(printed);
+        assertThat(filter.apply(response.json())).isEqualTo(expectedOutput);
     }
 
     @Test
@@ -202,7 +203,7 @@ class ClientCommandsTest {
     void listsADowntimeUntilItIsEnded() {
         node.get("/api/begin-downtime/db2/3306/me%0A/some%20reason%0A/5m");
         JsonNode downtimed = node.get("/api/downtimed").json().get(0);
-        assertThat(ownKey(downtimed)).isEqualTo("db2:3306");
+        assertThat(instanceKey(downtimed)).isEqualTo("db2:3306");
         assertThat(downtimed.get("DowntimeReason").asText()).isEqualTo("some reason");
         assertThat(downtimed.get("DowntimeEndTimestamp").asText()).isEqualTo("2026-03-01 10:25:30");
         node.get("/api/end-downtime/db2/3306");
@@ -218,7 +219,7 @@ class ClientCommandsTest {
     }
 
     @Test
-    void refusesASecondMaintenanceWithZeroAsDetails() {
+    void refusesASecondMaintenanceAndReturnsZeroInDetails() {
         node.get("/api/begin-maintenance/db2/3306/me/why");
         TestNode.Response second = node.get("/api/begin-maintenance/db2/3306/you/why");
         assertThat(second.status()).isEqualTo(500);
@@ -244,16 +245,16 @@ class ClientCommandsTest {
         node.get("/api/tag/db3/3306?tag=in_service");
         assertThat(node.get("/api/tags/db3/3306").body()).isEqualTo("[\"in_service=\",\"role=live\"]");
         assertThat(node.get("/api/tag-value/db2/3306?tag=role%0A").body()).isEqualTo("\"backup\"");
-        assertThat(tagged("role%3Dbackup")).isEqualTo("db2:3306");
-        assertThat(tagged("role")).isEqualTo("db2:3306 db3:3306");
-        assertThat(tagged("role,~in_service")).isEqualTo("db2:3306");
-        assertThat(tagged("!role%3Dbackup")).isEqualTo("db3:3306");
+        assertThat(serversWithTags("role%3Dbackup")).isEqualTo("db2:3306");
+        assertThat(serversWithTags("role")).isEqualTo("db2:3306 db3:3306");
+        assertThat(serversWithTags("role,~in_service")).isEqualTo("db2:3306");
+        assertThat(serversWithTags("!role%3Dbackup")).isEqualTo("db3:3306");
         assertThat(bareKeys(node.get("/api/untag-all/role/live").details())).isEqualTo("db3:3306");
         assertThat(bareKeys(node.get("/api/untag/db2/3306?tag=role").details())).isEqualTo("db2:3306");
-        assertThat(tagged("role")).isEmpty();
+        assertThat(serversWithTags("role")).isEmpty();
     }
 
-    private String tagged(String tags) {
+    private String serversWithTags(String tags) {
         return bareKeys(node.get("/api/tagged/?tag=" + tags).json());
     }
 
@@ -290,7 +291,7 @@ class ClientCommandsTest {
     }
 
     @Test
-    void listsProblemsOrReturnsNull() {
+    void listsServersWithProblemsAndReturnsNullIfThereAreNone() {
         assertThat(keys(node.get("/api/problems").json())).isEqualTo("pay2:3306");
         assertThat(keys(node.get("/api/problems/pay%25").json())).isEqualTo("pay2:3306");
         assertThat(node.get("/api/problems/db1:3306").body()).isEqualTo("null");

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Checks each command's kind in {@code commands.txt} against the dry-run behavior of its endpoint. */
 class ClientPlansTest {
 
-    private static final Map<String, String> VALUES = Map.ofEntries(
+    private static final Map<String, String> PLACEHOLDER_VALUES = Map.ofEntries(
             Map.entry("instance", "db2/3306"),
             Map.entry("destination", "db3/3306"),
             Map.entry("cluster", "shop"),
@@ -60,7 +60,7 @@ class ClientPlansTest {
 
     private static String fillPlaceholders(String template) {
         String path = template.replaceAll("[\\[\\]]", "");
-        for (Map.Entry<String, String> value : VALUES.entrySet()) {
+        for (Map.Entry<String, String> value : PLACEHOLDER_VALUES.entrySet()) {
             path = path.replace("{" + value.getKey() + "}", value.getValue());
         }
         return path.replaceAll("\\{[^}]*}", "any");
@@ -71,13 +71,13 @@ class ClientPlansTest {
     void onlyCommandsMarkedAsPlannedOrShownSupportDryRun(String name, String kind, String path) {
         TestNode.Response response =
                 node.send(HttpRequest.POST("/api/" + path + (path.contains("?") ? "&" : "?") + "dryRun=true"));
-        boolean isServed = response.status() != 404;
+        boolean endpointExists = response.status() != 404;
         boolean supportsDryRun = kind.equals("planned") || kind.equals("shown");
         if (supportsDryRun && !node.recovery.takeoverDryRunFlags.isEmpty()) {
             assertThat(node.recovery.takeoverDryRunFlags)
                     .as("%s: %s", name, response.body())
                     .containsExactly(true);
-        } else if (supportsDryRun && isServed) {
+        } else if (supportsDryRun && endpointExists) {
             assertThat(node.operations.requests)
                     .as("%s: %s", name, response.body())
                     .hasSize(1);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class ClusterDowntimesTest {
 
-    private static final String DOWNTIME = "clusters/shop/downtime";
+    private static final String DOWNTIME_PATH = "clusters/shop/downtime";
 
     private TestNode node;
     private OpenApiValidator openApiValidator;
@@ -31,7 +31,7 @@ class ClusterDowntimesTest {
         node.close();
     }
 
-    private void identify() {
+    private void confirmClusterIdentity() {
         node.log.propose(new ClusterChange.Identify("db1:3306", "c-1", "shop", new TreeSet<>()));
     }
 
@@ -49,22 +49,23 @@ class ClusterDowntimesTest {
     }
 
     @Test
-    void coversAllServersUntilEnded() {
-        identify();
-        int size = node.get("/api/cluster/shop").json().size();
-        assertThat(send("GET", DOWNTIME, "").status()).isEqualTo(404);
+    void clusterDowntimeCoversAllServersUntilItIsEnded() {
+        confirmClusterIdentity();
+        int serverCount = node.get("/api/cluster/shop").json().size();
+        assertThat(send("GET", DOWNTIME_PATH, "").status()).isEqualTo(404);
 
-        JsonNode begun = send("PUT", DOWNTIME, "{\"reason\":\"new switch\",\"owner\":\"eva\",\"durationSeconds\":60}")
+        JsonNode downtime = send(
+                        "PUT", DOWNTIME_PATH, "{\"reason\":\"new switch\",\"owner\":\"eva\",\"durationSeconds\":60}")
                 .json();
-        assertThat(begun.path("reason").asText()).isEqualTo("new switch");
-        assertThat(send("GET", DOWNTIME, "").json()).isEqualTo(begun);
-        assertThat(send("GET", "clusters/shop", "").json().path("downtime")).isEqualTo(begun);
-        JsonNode notes = send("GET", "instances/db2:3306", "").json().path("notes");
-        assertThat(notes.path("clusterDowntime")).isEqualTo(begun);
-        assertThat(notes.path("downtime").isNull()).isTrue();
-        assertThat(downtimedCount()).isEqualTo(size);
+        assertThat(downtime.path("reason").asText()).isEqualTo("new switch");
+        assertThat(send("GET", DOWNTIME_PATH, "").json()).isEqualTo(downtime);
+        assertThat(send("GET", "clusters/shop", "").json().path("downtime")).isEqualTo(downtime);
+        JsonNode metadata = send("GET", "instances/db2:3306", "").json().path("notes");
+        assertThat(metadata.path("clusterDowntime")).isEqualTo(downtime);
+        assertThat(metadata.path("downtime").isNull()).isTrue();
+        assertThat(downtimedCount()).isEqualTo(serverCount);
 
-        assertThat(send("DELETE", DOWNTIME, "").status()).isEqualTo(204);
+        assertThat(send("DELETE", DOWNTIME_PATH, "").status()).isEqualTo(204);
         assertThat(send("GET", "clusters/shop", "").json().path("downtime").isNull())
                 .isTrue();
         assertThat(downtimedCount()).isZero();
@@ -72,17 +73,17 @@ class ClusterDowntimesTest {
 
     @Test
     void v1BeginsAndEndsADowntimeByClusterNameOrAlias() {
-        identify();
-        JsonNode begun = node.get("/api/begin-cluster-downtime/db1:3306/eva/new%20switch")
+        confirmClusterIdentity();
+        JsonNode response = node.get("/api/begin-cluster-downtime/db1:3306/eva/new%20switch")
                 .json();
-        assertThat(begun.path("Code").asText()).isEqualTo("OK");
-        assertThat(begun.path("Details").asText()).isEqualTo("db1:3306");
+        assertThat(response.path("Code").asText()).isEqualTo("OK");
+        assertThat(response.path("Details").asText()).isEqualTo("db1:3306");
         JsonNode server = node.get("/api/instance/db2/3306").json();
         assertThat(server.path("IsDowntimed").asBoolean()).isTrue();
         assertThat(server.path("DowntimeReason").asText()).isEqualTo("new switch");
         assertThat(node.get("/api/begin-cluster-downtime/shop/eva/longer/2h").status())
                 .isEqualTo(200);
-        assertThat(send("GET", DOWNTIME, "").json().path("until").asText())
+        assertThat(send("GET", DOWNTIME_PATH, "").json().path("until").asText())
                 .isEqualTo(TestNode.NOW.plus(Duration.ofHours(2)).toString());
         assertThat(node.get("/api/end-cluster-downtime/shop").status()).isEqualTo(200);
         assertThat(downtimedCount()).isZero();
@@ -90,8 +91,8 @@ class ClusterDowntimesTest {
 
     @Test
     void downtimeSurvivesAFailoverAndExpires() {
-        identify();
-        send("PUT", DOWNTIME, "{\"reason\":\"new switch\",\"durationSeconds\":60}");
+        confirmClusterIdentity();
+        send("PUT", DOWNTIME_PATH, "{\"reason\":\"new switch\",\"durationSeconds\":60}");
         node.log.propose(new ClusterChange.Follow("db1:3306", "db2:3306", "shop"));
         assertThat(node.log.state().clusters().named("db2:3306").orElseThrow().downtime())
                 .isPresent();
@@ -103,7 +104,7 @@ class ClusterDowntimesTest {
 
     @Test
     void refusesADowntimeForAnUnconfirmedCluster() {
-        TestNode.Response refused = send("PUT", DOWNTIME, "{\"reason\":\"new switch\"}");
+        TestNode.Response refused = send("PUT", DOWNTIME_PATH, "{\"reason\":\"new switch\"}");
         assertThat(refused.status()).isEqualTo(409);
         assertThat(refused.json().path("detail").asText())
                 .startsWith("db1:3306 is not yet confirmed as a separate cluster");

@@ -74,12 +74,16 @@ class CompatibilityTest {
                 .filter(line -> !line.startsWith("["))
                 .mapToLong(line -> line.split(" = ").length)
                 .sum();
-        assertThat(endpoints).as("245 endpoints from orchestrator and 5 from Percona's fork").isEqualTo(250);
+        assertThat(endpoints)
+                .as("245 endpoints from orchestrator and 5 from Percona's fork")
+                .isEqualTo(250);
         List<String> commands = CompatibilityPage.lines("/compatibility/commands.txt");
-        int second = commands.indexOf("[Percona's orchestrator-client]");
-        assertThat(second - 1).as("number of orchestrator-client commands").isEqualTo(105);
+        int perconaSectionIndex = commands.indexOf("[Percona's orchestrator-client]");
+        assertThat(perconaSectionIndex - 1)
+                .as("number of orchestrator-client commands")
+                .isEqualTo(105);
         String testedLines = String.join("\n", CompatibilityPage.lines("/compatibility/old-client-lines.txt")) + "\n";
-        assertThat(commands.subList(1, second + 2).stream()
+        assertThat(commands.subList(1, perconaSectionIndex + 2).stream()
                         .filter(name -> !name.startsWith("["))
                         .filter(name -> !testedLines.contains("-c " + name + " ")))
                 .as("commands without a test line in old-client-lines.txt")

@@ -18,20 +18,20 @@ import org.junit.jupiter.api.Test;
 /** Checks that {@code version2.txt} gives each API v1 endpoint a v2 counterpart or a reason for having none. */
 class CounterpartsTest {
 
-    private static final Map<String, String> LISTED = listed();
+    private static final Map<String, String> V2_COUNTERPARTS = readCounterparts();
 
-    private static Map<String, String> listed() {
-        Map<String, String> listed = new HashMap<>();
+    private static Map<String, String> readCounterparts() {
+        Map<String, String> counterparts = new HashMap<>();
         for (String line : CompatibilityPage.lines("/compatibility/version2.txt")) {
             String[] columns = line.split(" \\| ", 2);
-            assertThat(listed.put(columns[0], columns[1]))
+            assertThat(counterparts.put(columns[0], columns[1]))
                     .as("version2.txt has more than one line for %s", columns[0])
                     .isNull();
         }
-        return listed;
+        return counterparts;
     }
 
-    private static List<EndpointTable.Endpoint> table() {
+    private static List<EndpointTable.Endpoint> servedEndpoints() {
         try (TestNode node = new TestNode(FakeNodeCluster.ofThree())) {
             HttpSettings settings = HttpSettings.onLoopback(0);
             return ApiRoutes.table(
@@ -41,17 +41,17 @@ class CounterpartsTest {
     }
 
     /** Agent endpoints always return a "not served" error. */
-    private static boolean isAgentEndpoint(String first) {
-        return first.startsWith("agent") || first.equals("seeds");
+    private static boolean isAgentEndpoint(String firstSegment) {
+        return firstSegment.startsWith("agent") || firstSegment.equals("seeds");
     }
 
     @Test
     void everyV1EndpointHasAV2CounterpartOrAReason() {
         Set<String> missing = new TreeSet<>();
-        for (EndpointTable.Endpoint endpoint : table()) {
-            String first = endpoint.pattern().get(0);
-            if (!endpoint.isV2() && !isAgentEndpoint(first) && !LISTED.containsKey(first)) {
-                missing.add(first);
+        for (EndpointTable.Endpoint endpoint : servedEndpoints()) {
+            String firstSegment = endpoint.pattern().get(0);
+            if (!endpoint.isV2() && !isAgentEndpoint(firstSegment) && !V2_COUNTERPARTS.containsKey(firstSegment)) {
+                missing.add(firstSegment);
             }
         }
         assertThat(missing)
@@ -62,7 +62,7 @@ class CounterpartsTest {
     @Test
     void everyListedV2EndpointExists() {
         Set<String> existing = new TreeSet<>();
-        for (EndpointTable.Endpoint endpoint : table()) {
+        for (EndpointTable.Endpoint endpoint : servedEndpoints()) {
             if (endpoint.isV2()) {
                 String path = String.join(
                                 "/",
@@ -72,10 +72,10 @@ class CounterpartsTest {
                         endpoint.requiredMethod().map(method -> method.value()).orElse("GET") + " /" + path);
             }
         }
-        List<String> named = new ArrayList<>();
-        LISTED.values().stream()
+        List<String> listedV2Endpoints = new ArrayList<>();
+        V2_COUNTERPARTS.values().stream()
                 .filter(column -> !column.startsWith("- "))
-                .forEach(column -> named.addAll(Arrays.asList(column.split(", "))));
-        assertThat(existing).containsAll(named);
+                .forEach(column -> listedV2Endpoints.addAll(Arrays.asList(column.split(", "))));
+        assertThat(existing).containsAll(listedV2Endpoints);
     }
 }

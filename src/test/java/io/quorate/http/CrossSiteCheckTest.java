@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class CrossSiteCheckTest {
 
-    private static final String BROWSER =
+    private static final String BROWSER_HEADERS =
             "User-Agent: Mozilla/5.0 (X11) Gecko/20100101 Firefox/128.0|Accept-Language: en";
     private static final HttpSettings SETTINGS = HttpSettings.onLoopback(0)
             .with(new HttpSettings.Transport(
@@ -61,8 +61,8 @@ class CrossSiteCheckTest {
                 "Origin: null",
                 "Origin: https://portal.test.other.test",
                 "Origin: http://portal.test",
-                BROWSER,
-                BROWSER + "|Referer: http://other.test/http://node.test:3000/"
+                BROWSER_HEADERS,
+                BROWSER_HEADERS + "|Referer: http://other.test/http://node.test:3000/"
             })
     void allowsCrossSiteReadsButRefusesChanges(String headers) {
         assertThat(status("GET /api/tag/db1/3306/a/b", headers)).isEqualTo(403);
@@ -76,19 +76,19 @@ class CrossSiteCheckTest {
                 "User-Agent: Mozilla/5.0 (Windows NT 10.0) PowerShell/7.4",
                 "User-Agent: node|Accept-Language: *|Sec-Fetch-Mode: cors",
                 "Sec-Fetch-Site: same-origin|Origin: https://proxy.test",
-                BROWSER + "|Sec-Fetch-Site: none",
+                BROWSER_HEADERS + "|Sec-Fetch-Site: none",
                 "Origin: http://node.test:3000",
                 "Origin: http://proxy.test|X-Forwarded-Host: proxy.test:80",
                 "Sec-Fetch-Site: cross-site|Origin: https://portal.test",
                 "Sec-Fetch-Site: cross-site|Referer: https://portal.test/runbook",
-                BROWSER + "|Referer: http://node.test:3000/web/"
+                BROWSER_HEADERS + "|Referer: http://node.test:3000/web/"
             })
     void allowsChangesFromScriptsTheWebUiAndAllowedOrigins(String headers) {
         assertThat(status("GET /api/tag/db1/3306/a/b", headers)).isEqualTo(200);
     }
 
     @Test
-    void everyChangingEndpointIsCovered() {
+    void everyEndpointThatChangesStateRefusesCrossSiteRequests() {
         List<String> requests = new ArrayList<>(List.of(
                 "POST /hraftd/key",
                 "DELETE /hraftd/key/k",
@@ -102,17 +102,17 @@ class CrossSiteCheckTest {
                         endpoint.requiredMethod().orElse(HttpMethods.GET).value() + " /api/"
                                 + String.join("/", endpoint.pattern()))
                 .forEach(requests::add);
-        int proposed = node.log.proposed().size();
+        int proposalCountBefore = node.log.proposed().size();
         assertThat(requests)
                 .hasSizeGreaterThan(100)
                 .filteredOn(request -> status(request, "Sec-Fetch-Site: cross-site|Sec-Fetch-Dest: image") != 403)
                 .isEmpty();
-        assertThat(node.log.proposed()).hasSize(proposed);
+        assertThat(node.log.proposed()).hasSize(proposalCountBefore);
         assertThat(node.operations.requests).isEmpty();
     }
 
     @Test
-    void aSignInLinkOnAnotherSiteWorks() {
+    void acceptsASignInLinkOpenedFromAnotherSite() {
         String token = node.get("/api/generate-access-token/ann").details().asText();
         assertThat(status(
                         "GET /web/access-token?publicToken=" + token,

@@ -12,9 +12,9 @@ class FencesTest {
     @Test
     void fencesAreListedAndReleased() {
         try (TestNode node = new TestNode()) {
-            new PastRecoveries(node.log).recovered("db1", "db2");
-            new PastRecoveries(node.log).recovered("pay1", "pay2");
-            assertThat(fenced(node)).containsExactly("db1:3306", "pay1:3306");
+            new PastRecoveries(node.log).addCompleted("db1", "db2");
+            new PastRecoveries(node.log).addCompleted("pay1", "pay2");
+            assertThat(fencedServers(node)).containsExactly("db1:3306", "pay1:3306");
             assertThat(node.get("/api/master/shop").json().at("/Key/Hostname").asText())
                     .as("the successor is reported as primary before its next probe")
                     .isEqualTo("db2");
@@ -22,13 +22,13 @@ class FencesTest {
             assertThat(node.send(HttpRequest.DELETE("/api/v2/instances/db1:3306/fence?dryRun=true"))
                             .status())
                     .isEqualTo(204);
-            assertThat(fenced(node)).hasSize(2);
-            for (int repeat = 0; repeat < 2; repeat++) {
+            assertThat(fencedServers(node)).hasSize(2);
+            for (int attempt = 0; attempt < 2; attempt++) {
                 assertThat(node.send(HttpRequest.DELETE("/api/v2/instances/db1:3306/fence"))
                                 .status())
                         .isEqualTo(204);
                 assertThat(node.get("/api/release-fence/pay1/3306").status()).isEqualTo(200);
-                assertThat(fenced(node)).isEmpty();
+                assertThat(fencedServers(node)).isEmpty();
             }
 
             assertThat(node.send(HttpRequest.DELETE("/api/v2/instances/db99:3306/fence"))
@@ -42,7 +42,7 @@ class FencesTest {
         }
     }
 
-    private static List<String> fenced(TestNode node) {
+    private static List<String> fencedServers(TestNode node) {
         return node.get("/api/v2/fences").json().findValuesAsText("instance");
     }
 }

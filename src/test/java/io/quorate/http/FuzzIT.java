@@ -25,13 +25,13 @@ import org.junit.jupiter.api.Timeout;
 class FuzzIT {
 
     private static final int REQUESTS = 12_000;
-    private static final int WARM_UP = 3_000;
+    private static final int WARM_UP_REQUESTS = 3_000;
     private static final long MAX_HEAP_GROWTH_BYTES = 48L << 20;
     private static final Set<Integer> DOCUMENTED_STATUSES =
             Set.of(200, 302, 304, 400, 401, 404, 405, 408, 411, 413, 414, 415, 416, 417, 422, 431, 500, 501, 503, 505);
 
     private final long seed = TestSeed.get();
-    private final Map<Integer, Integer> statuses = new TreeMap<>();
+    private final Map<Integer, Integer> statusCounts = new TreeMap<>();
 
     @SuppressWarnings("NullAway.Init") // set before each test
     private TestNode node;
@@ -55,31 +55,34 @@ class FuzzIT {
     @Timeout(600)
     void answersEveryRequestWithoutLeakingMemory() throws IOException {
         HostileTraffic traffic = new HostileTraffic(new Random(seed));
-        send(traffic, 0, WARM_UP);
-        long before = usedAfterCollection();
-        send(traffic, WARM_UP, REQUESTS);
-        long growth = usedAfterCollection() - before;
-        System.out.println("FuzzIT statuses " + statuses + ", growth " + (growth >> 10) + " KiB");
-        assertThat(growth).as("seed %s: heap growth after garbage collection, in bytes", seed).isLessThan(MAX_HEAP_GROWTH_BYTES);
-        assertThat(statuses.keySet()).as("seed %s", seed).contains(200, 400, 404, 500);
+        send(traffic, 0, WARM_UP_REQUESTS);
+        long heapBefore = usedHeapAfterGc();
+        send(traffic, WARM_UP_REQUESTS, REQUESTS);
+        long growth = usedHeapAfterGc() - heapBefore;
+        System.out.println("FuzzIT statuses " + statusCounts + ", growth " + (growth >> 10) + " KiB");
+        assertThat(growth)
+                .as("seed %s: heap growth after garbage collection, in bytes", seed)
+                .isLessThan(MAX_HEAP_GROWTH_BYTES);
+        assertThat(statusCounts.keySet()).as("seed %s", seed).contains(200, 400, 404, 500);
         assertThat(node.get("/api/clusters").status()).isEqualTo(200);
     }
 
     private void send(HostileTraffic traffic, int from, int to) throws IOException {
         InetSocketAddress address = server.address();
-        Optional<RawHttpConnection> open = Optional.empty();
+        Optional<RawHttpConnection> openConnection = Optional.empty();
         for (int i = from; i < to; i++) {
             HostileTraffic.RawRequest rawRequest = traffic.next();
-            RawHttpConnection rawHttpConnection = open.isPresent() ? open.get() : new RawHttpConnection(address);
+            RawHttpConnection rawHttpConnection =
+                    openConnection.isPresent() ? openConnection.get() : new RawHttpConnection(address);
             RawHttpConnection.Reply reply = sendAndCheck(rawHttpConnection, rawRequest, i);
             boolean mustReconnect = reply.closesConnection() || !rawRequest.isWellFramed() || reply.status() == 0;
             if (mustReconnect) {
                 rawHttpConnection.close();
             }
-            open = mustReconnect ? Optional.empty() : Optional.of(rawHttpConnection);
+            openConnection = mustReconnect ? Optional.empty() : Optional.of(rawHttpConnection);
         }
-        if (open.isPresent()) {
-            open.get().close();
+        if (openConnection.isPresent()) {
+            openConnection.get().close();
         }
     }
 
@@ -92,7 +95,7 @@ class FuzzIT {
         } catch (SocketTimeoutException e) {
             throw new AssertionError("no answer: " + description, e);
         }
-        statuses.merge(reply.status(), 1, Integer::sum);
+        statusCounts.merge(reply.status(), 1, Integer::sum);
         if (reply.status() == 0) {
             return reply;
         }
@@ -109,7 +112,7 @@ class FuzzIT {
         return reply;
     }
 
-    private static long usedAfterCollection() {
+    private static long usedHeapAfterGc() {
         for (int i = 0; i < 3; i++) {
             System.gc();
         }

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 /** Tests the endpoints that report and change the state of the Raft cluster. */
 class GroupEndpointsTest {
 
-    private final FakeNodeCluster group = FakeNodeCluster.ofThree();
-    private final TestNode node = new TestNode(group);
+    private final FakeNodeCluster raftCluster = FakeNodeCluster.ofThree();
+    private final TestNode node = new TestNode(raftCluster);
 
     @AfterEach
     void stop() {
@@ -26,7 +26,7 @@ class GroupEndpointsTest {
     }
 
     private void becomeFollower() {
-        group.ledBy("n2");
+        raftCluster.ledBy("n2");
         node.log.setLeadership(new Leadership(false, 7, Optional.of("n2")));
     }
 
@@ -36,10 +36,10 @@ class GroupEndpointsTest {
 
     @Test
     void leaderCheckPassesOnlyWhileTheLeaseIsHeld() {
-        group.ledBy("n1");
+        raftCluster.ledBy("n1");
         assertThat(node.get("/api/leader-check").status()).isEqualTo(200);
         assertThat(node.get("/api/leader-check").body()).isEqualTo("\"OK\"");
-        group.loseLease();
+        raftCluster.loseLease();
         assertThat(node.get("/api/leader-check").status()).isEqualTo(404);
         assertThat(node.get("/api/leader-check/503").status()).isEqualTo(503);
         assertThat(node.get("/api/leader-check/200").body()).isEqualTo("\"Not leader\"");
@@ -66,7 +66,7 @@ class GroupEndpointsTest {
 
     @Test
     void nodeWithoutALeaderReportsUnhealthy() {
-        group.withoutLeader();
+        raftCluster.withoutLeader();
         TestNode.Response health = node.get("/api/raft-health");
         assertThat(health.status()).isEqualTo(500);
         assertThat(health.json().get("Message").asText()).isEqualTo("unhealthy");
@@ -96,11 +96,11 @@ class GroupEndpointsTest {
         assertThat(node.get("/api/raft-yield/n3").json().get("Code").asText()).isEqualTo("OK");
         node.get("/api/raft-yield/10.0.0.3");
         node.get("/api/raft-yield/10.0.0.3:10008");
-        TestNode.Response hinted = node.get("/api/raft-yield-hint/0.3");
-        assertThat(hinted.details().asText()).isEqualTo("0.3");
-        assertThat(hinted.json().get("Message").asText()).isEqualTo("Leader is n3");
+        TestNode.Response hintResponse = node.get("/api/raft-yield-hint/0.3");
+        assertThat(hintResponse.details().asText()).isEqualTo("0.3");
+        assertThat(hintResponse.json().get("Message").asText()).isEqualTo("Leader is n3");
         node.get("/api/raft-yield-hint/machine-n3");
-        assertThat(group.calls).hasSize(5).containsOnly("transfer to n3");
+        assertThat(raftCluster.calls).hasSize(5).containsOnly("transfer to n3");
         TestNode.Response unknown = node.get("/api/raft-yield/10.9.9.9");
         assertThat(unknown.status()).isEqualTo(500);
         assertThat(unknown.json().get("Message").asText())
@@ -115,7 +115,7 @@ class GroupEndpointsTest {
         assertThat(node.get("/api/raft-add-peer/db.example:7").body()).isEqualTo("\"db.example:7\"");
         assertThat(node.get("/api/raft-add-peer/2001:db8::1").body()).isEqualTo("\"[2001:db8::1]:10008\"");
         assertThat(node.get("/api/raft-remove-peer/10.0.0.3").body()).isEqualTo("\"10.0.0.3:10008\"");
-        assertThat(group.calls)
+        assertThat(raftCluster.calls)
                 .containsExactly(
                         "add 10.0.0.4:10008 at 10.0.0.4:10008 {}",
                         "add db.example:7 at db.example:7 {}",
@@ -125,28 +125,28 @@ class GroupEndpointsTest {
 
     @Test
     void stepsDownAndTakesSnapshotsOnRequest() {
-        group.ledBy("n1");
+        raftCluster.ledBy("n1");
         assertThat(node.get("/api/reelect").json().get("Code").asText()).isEqualTo("OK");
         assertThat(node.get("/api/raft-snapshot").body()).isEqualTo("\"snapshot created\"");
         assertThat(node.get("/api/grab-election").status()).isEqualTo(500);
-        assertThat(group.calls).containsExactly("transfer to anybody", "snapshot");
+        assertThat(raftCluster.calls).containsExactly("transfer to anybody", "snapshot");
     }
 
     @Test
     void v2ReportsTheFullRaftStatus() {
         becomeFollower();
-        JsonNode all = node.get("/api/v2/raft").json();
-        assertThat(all.get("self").asText()).isEqualTo("n1");
-        assertThat(all.get("leader").asText()).isEqualTo("n2");
-        assertThat(all.get("leadingSince").asText()).isEqualTo(TestNode.NOW.toString());
-        assertThat(all.get("lastContactMillis").asLong()).isEqualTo(36);
-        assertThat(all.get("log").get("appliedIndex").asLong()).isEqualTo(41);
-        assertThat(all.get("disk").toString())
+        JsonNode raftStatus = node.get("/api/v2/raft").json();
+        assertThat(raftStatus.get("self").asText()).isEqualTo("n1");
+        assertThat(raftStatus.get("leader").asText()).isEqualTo("n2");
+        assertThat(raftStatus.get("leadingSince").asText()).isEqualTo(TestNode.NOW.toString());
+        assertThat(raftStatus.get("lastContactMillis").asLong()).isEqualTo(36);
+        assertThat(raftStatus.get("log").get("appliedIndex").asLong()).isEqualTo(41);
+        assertThat(raftStatus.get("disk").toString())
                 .isEqualTo("{\"lastAppendMillis\":2,\"slowAppends\":3,\"slowestMillis\":730}");
-        group.withoutLeader();
+        raftCluster.withoutLeader();
         assertThat(node.get("/api/v2/raft").json().get("leader").isNull()).isTrue();
-        JsonNode third = all.get("members").get(2);
-        assertThat(third.toString())
+        JsonNode thirdMember = raftStatus.get("members").get(2);
+        assertThat(thirdMember.toString())
                 .isEqualTo("{\"id\":\"n3\",\"address\":\"10.0.0.3:10008\",\"httpUri\":\"http://10.0.0.3:3000\","
                         + "\"leads\":false,\"voter\":true,\"admitted\":true,\"active\":false,"
                         + "\"lastContactMillis\":90000,\"priority\":50,"
@@ -166,7 +166,7 @@ class GroupEndpointsTest {
         node.send(HttpRequest.create("/api/v2/raft/members/n2").withMethod(HttpMethods.DELETE));
         node.send(HttpRequest.POST("/api/v2/raft/members")
                 .withEntity("{\"address\":\"10.0.0.4\",\"id\":\"n4\",\"dataCenter\":\"west\"}"));
-        assertThat(group.calls)
+        assertThat(raftCluster.calls)
                 .containsExactly(
                         "transfer to anybody",
                         "transfer to n2",
@@ -195,7 +195,7 @@ class GroupEndpointsTest {
                 .endsWith("nothing was done");
         assertThat(post("/api/v2/raft/transfer?dryrun=true").status()).isEqualTo(400);
         assertThat(post("/api/v2/raft/transfer/n2?planId=5").status()).isEqualTo(400);
-        assertThat(group.calls).isEmpty();
+        assertThat(raftCluster.calls).isEmpty();
     }
 
     @Test
@@ -208,29 +208,29 @@ class GroupEndpointsTest {
         post("/api/v2/raft/transfer/10.0.0.2:10008");
         node.send(HttpRequest.create("/api/v2/raft/members/10.0.0.3").withMethod(HttpMethods.DELETE));
         node.send(HttpRequest.create("/api/v2/raft/members/10.0.0.3:7").withMethod(HttpMethods.DELETE));
-        assertThat(group.calls).containsExactly("promote n2", "transfer to n2", "remove n3", "remove 10.0.0.3:7");
+        assertThat(raftCluster.calls).containsExactly("promote n2", "transfer to n2", "remove n3", "remove 10.0.0.3:7");
     }
 
     @Test
     void reportsWhyARaftChangeFailed() {
-        group.failWith(new IllegalArgumentException("n2 lags 500 entries behind"));
+        raftCluster.failWith(new IllegalArgumentException("n2 lags 500 entries behind"));
         TestNode.Response refused = post("/api/v2/raft/members/n2/promote");
         assertThat(refused.status()).isEqualTo(409);
         assertThat(refused.json().get("type").asText()).isEqualTo("urn:quorate:problem:refused-by-state");
         assertThat(refused.json().get("detail").asText()).isEqualTo("n2 lags 500 entries behind");
-        group.failWith(new LogUnavailable("no leader is known"));
+        raftCluster.failWith(new LogUnavailable("no leader is known"));
         assertThat(post("/api/v2/raft/transfer").status()).isEqualTo(503);
         assertThat(node.get("/api/reelect").status()).isEqualTo(503);
     }
 
     @Test
     void requestRepeatedWithTheSameIdTakesEffectOnce() {
-        group.ledBy("n1");
-        HttpRequest tag =
+        raftCluster.ledBy("n1");
+        HttpRequest tagRequest =
                 HttpRequest.GET("/api/tag/db1/3306?tag=a=1").addHeader(RawHeader.create("X-Request-Id", "r1"));
-        node.send(tag);
+        node.send(tagRequest);
         node.send(HttpRequest.GET("/api/untag/db1/3306?tag=a"));
-        node.send(tag);
+        node.send(tagRequest);
         assertThat(node.get("/api/tags/db1/3306").body()).isEqualTo("[]");
         node.send(HttpRequest.GET("/api/tag/db1/3306?tag=a=1").addHeader(RawHeader.create("Idempotency-Key", "r2")));
         assertThat(node.get("/api/tags/db1/3306").body()).isEqualTo("[\"a=1\"]");
@@ -241,7 +241,7 @@ class GroupEndpointsTest {
 
     @Test
     void unknownOutcomeReportsTheRequestIdForARetry() {
-        group.ledBy("n1");
+        raftCluster.ledBy("n1");
         node.log.makeOutcomesUnknown();
         TestNode.Response response = node.send(
                 HttpRequest.GET("/api/tag/db1/3306?tag=a=1").addHeader(RawHeader.create("X-Request-Id", "r1")));
@@ -249,7 +249,7 @@ class GroupEndpointsTest {
         assertThat(response.json().get("Message").asText())
                 .isEqualTo("It is not known whether this took effect: the leader changed; it is safe to repeat it with "
                         + "the header X-Request-Id: r1");
-        assertThat(node.raw(HttpRequest.GET("/api/tag/db1/3306?tag=a=1")).getHeader("X-Request-Id"))
+        assertThat(node.sendRaw(HttpRequest.GET("/api/tag/db1/3306?tag=a=1")).getHeader("X-Request-Id"))
                 .isPresent();
     }
 }

@@ -76,10 +76,10 @@ class GroupOverHttpIT {
     }
 
     @Test
-    void writeIsVisibleLocallyAtOnceAndLinearizablyOnAllNodes() {
+    void writeIsVisibleAtOnceOnTheWriterAndInConsistentReadsOnAllNodes() {
         for (Member writer : nodes.members()) {
-            HttpResponse<String> written = post(writer, "/hraftd/key", "{\"by\":\"" + writer.uri() + "\"}");
-            assertThat(written.statusCode()).as(written.body()).isEqualTo(200);
+            HttpResponse<String> writeResponse = post(writer, "/hraftd/key", "{\"by\":\"" + writer.uri() + "\"}");
+            assertThat(writeResponse.statusCode()).as(writeResponse.body()).isEqualTo(200);
             String expected = "{\"by\":\"" + writer.uri() + "\"}";
             assertThat(get(writer, "/hraftd/key/by").body()).isEqualTo(expected);
             for (Member reader : nodes.members()) {
@@ -95,21 +95,21 @@ class GroupOverHttpIT {
     @Test
     void writeRepeatedThroughAnotherNodeTakesEffectOnce() {
         for (Member writer : nodes.members()) {
-            HttpResponse<String> written = send(
+            HttpResponse<String> writeResponse = send(
                     HttpRequest.newBuilder()
                             .header("X-Request-Id", "same")
                             .POST(HttpRequest.BodyPublishers.ofString("{\"once\":\"1\"}")),
                     writer,
                     "/hraftd/key?ifAbsent=true");
-            assertThat(written.statusCode()).as(written.body()).isEqualTo(200);
+            assertThat(writeResponse.statusCode()).as(writeResponse.body()).isEqualTo(200);
         }
     }
 
     @Test
     void v1ChangesWorkThroughEveryFollower() {
         for (Member member : awaitFollowers()) {
-            HttpResponse<String> answer = get(member, "/api/tag/db1/3306?tag=seen%3Dyes");
-            assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+            HttpResponse<String> response = get(member, "/api/tag/db1/3306?tag=seen%3Dyes");
+            assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
             assertThat(get(member, "/api/tags/db1/3306").body()).isEqualTo("[\"seen=yes\"]");
         }
         for (Member member : nodes.members()) {
@@ -120,8 +120,8 @@ class GroupOverHttpIT {
     @Test
     void raftYieldTransfersLeadershipToAFollower() {
         Member follower = awaitFollowers().get(0);
-        HttpResponse<String> yielded = get(follower, "/api/raft-yield/" + follower.address());
-        assertThat(yielded.statusCode()).as(yielded.body()).isEqualTo(200);
+        HttpResponse<String> yieldResponse = get(follower, "/api/raft-yield/" + follower.address());
+        assertThat(yieldResponse.statusCode()).as(yieldResponse.body()).isEqualTo(200);
         await().atMost(Duration.ofSeconds(60))
                 .until(() -> get(follower, "/api/leader-check").statusCode() == 200 && leaderCount() == 1);
         await().atMost(Duration.ofSeconds(60)).until(() -> currentFollowers().size() == 2);
@@ -131,8 +131,8 @@ class GroupOverHttpIT {
     void replicatesAValueOfMaximumLength() {
         String value = "v".repeat(512 * 1024);
         Member follower = awaitFollowers().get(0);
-        HttpResponse<String> written = post(follower, "/hraftd/key", "{\"long\":\"" + value + "\"}");
-        assertThat(written.statusCode()).as(written.body()).isEqualTo(200);
+        HttpResponse<String> writeResponse = post(follower, "/hraftd/key", "{\"long\":\"" + value + "\"}");
+        assertThat(writeResponse.statusCode()).as(writeResponse.body()).isEqualTo(200);
         assertThat(get(awaitFollowers().get(1), "/hraftd/key/long?consistency=linearizable")
                         .body())
                 .hasSize(value.length() + 11);

@@ -56,7 +56,7 @@ public final class HostileRequests {
             "headers",
             "raft-yield",
             "nothing");
-    private static final List<String> PARTS = List.of(
+    private static final List<String> PATH_SEGMENTS = List.of(
             "db1",
             "3306",
             "db2:3306",
@@ -134,9 +134,9 @@ public final class HostileRequests {
 
     public String next() {
         StringBuilder target = new StringBuilder(random.nextInt(20) == 0 ? "/" : "/api/").append(pick(ENDPOINTS));
-        int parts = random.nextInt(6);
-        for (int i = 0; i < parts; i++) {
-            target.append('/').append(pick(PARTS));
+        int segmentCount = random.nextInt(6);
+        for (int i = 0; i < segmentCount; i++) {
+            target.append('/').append(pick(PATH_SEGMENTS));
         }
         return target.append(pick(QUERIES)).toString();
     }

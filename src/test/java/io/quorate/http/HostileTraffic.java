@@ -104,11 +104,11 @@ final class HostileTraffic {
         byte[] body = body();
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         if (body.length > 0 && random.nextBoolean()) {
-            put(bytes, head + "Transfer-Encoding: chunked\r\n\r\n" + Integer.toHexString(body.length) + "\r\n");
+            writeText(bytes, head + "Transfer-Encoding: chunked\r\n\r\n" + Integer.toHexString(body.length) + "\r\n");
             bytes.writeBytes(body);
-            put(bytes, "\r\n0\r\n\r\n");
+            writeText(bytes, "\r\n0\r\n\r\n");
         } else {
-            put(bytes, head + (body.length > 0 ? "Content-Length: " + body.length + "\r\n\r\n" : "\r\n"));
+            writeText(bytes, head + (body.length > 0 ? "Content-Length: " + body.length + "\r\n\r\n" : "\r\n"));
             bytes.writeBytes(body);
         }
         return new RawRequest(ByteString.fromArray(bytes.toByteArray()), method.equals("HEAD"), true, summary(head));
@@ -118,18 +118,20 @@ final class HostileTraffic {
     private RawRequest malformedRequest() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         switch (random.nextInt(8)) {
-            case 0 -> put(bytes, "POST /api/clusters HTTP/1.1\r\nHost: x\r\nContent-Length: 1000\r\n\r\nshort");
-            case 1 -> put(bytes, "POST /api/clusters HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\nzz\r\n");
-            case 2 -> put(bytes, "GET /api/clusters HTTP/9.9\r\nHost: x\r\n\r\n");
-            case 3 -> put(bytes, "GET\r\n\r\n");
-            case 4 -> put(bytes, "POST /hraftd/key HTTP/1.1\r\nContent-Length: -5\r\nContent-Length: 7\r\n\r\n{}");
-            case 5 -> put(bytes, "GET /api/clusters HTTP/1.1\r\nHost: x\r\nNo colon here\r\n\r\n");
-            case 6 -> put(bytes, "GET " + "/x".repeat(40_000) + " HTTP/1.1\r\n\r\n");
+            case 0 -> writeText(bytes, "POST /api/clusters HTTP/1.1\r\nHost: x\r\nContent-Length: 1000\r\n\r\nshort");
+            case 1 ->
+                writeText(bytes, "POST /api/clusters HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\nzz\r\n");
+            case 2 -> writeText(bytes, "GET /api/clusters HTTP/9.9\r\nHost: x\r\n\r\n");
+            case 3 -> writeText(bytes, "GET\r\n\r\n");
+            case 4 ->
+                writeText(bytes, "POST /hraftd/key HTTP/1.1\r\nContent-Length: -5\r\nContent-Length: 7\r\n\r\n{}");
+            case 5 -> writeText(bytes, "GET /api/clusters HTTP/1.1\r\nHost: x\r\nNo colon here\r\n\r\n");
+            case 6 -> writeText(bytes, "GET " + "/x".repeat(40_000) + " HTTP/1.1\r\n\r\n");
             default -> {
                 byte[] noise = new byte[1 + random.nextInt(500)];
                 random.nextBytes(noise);
                 bytes.writeBytes(noise);
-                put(bytes, "\r\n\r\n");
+                writeText(bytes, "\r\n\r\n");
             }
         }
         return new RawRequest(
@@ -149,15 +151,15 @@ final class HostileTraffic {
         if (random.nextBoolean()) {
             random.nextBytes(body);
         } else {
-            byte[] open = "{\"a\":[".getBytes(StandardCharsets.US_ASCII);
+            byte[] nestedJsonPrefix = "{\"a\":[".getBytes(StandardCharsets.US_ASCII);
             for (int i = 0; i < body.length; i++) {
-                body[i] = open[i % open.length];
+                body[i] = nestedJsonPrefix[i % nestedJsonPrefix.length];
             }
         }
         return body;
     }
 
-    private static void put(ByteArrayOutputStream bytes, String text) {
+    private static void writeText(ByteArrayOutputStream bytes, String text) {
         bytes.writeBytes(text.getBytes(StandardCharsets.UTF_8));
     }
 

@@ -19,36 +19,36 @@ class HttpIsolationTest {
     @Test
     void stuckRequestsLeaveTheDefaultDispatcherFree() throws InterruptedException {
         int threads = Math.min(64, Math.max(4, Runtime.getRuntime().availableProcessors()));
-        Semaphore entered = new Semaphore(0);
-        CompletableFuture<ConfigReloader.Outcome> release = new CompletableFuture<>();
-        ConfigReloader stuck = overlay -> {
-            entered.release();
-            return CompletableFuture.completedFuture(release.join());
+        Semaphore reloadsStarted = new Semaphore(0);
+        CompletableFuture<ConfigReloader.Outcome> reloadResult = new CompletableFuture<>();
+        ConfigReloader blockingReloader = overlay -> {
+            reloadsStarted.release();
+            return CompletableFuture.completedFuture(reloadResult.join());
         };
         List<RawClient> clients = new ArrayList<>();
         try (TestNode node = new TestNode()) {
-            Ports p = node.ports;
+            Ports nodePorts = node.ports;
             Ports ports = new Ports(
-                    p.readModel(),
-                    p.log(),
-                    p.discovery(),
-                    p.recovery(),
-                    p.operations(),
-                    p.hostNames(),
-                    p.clock(),
-                    p.localMember(),
-                    p.audit(),
-                    stuck);
+                    nodePorts.readModel(),
+                    nodePorts.log(),
+                    nodePorts.discovery(),
+                    nodePorts.recovery(),
+                    nodePorts.operations(),
+                    nodePorts.hostNames(),
+                    nodePorts.clock(),
+                    nodePorts.localMember(),
+                    nodePorts.audit(),
+                    blockingReloader);
             HttpServer server = TestNode.await(HttpServer.start(node.system, HttpSettings.onLoopback(0), ports));
             for (int i = 0; i < threads; i++) {
                 clients.add(new RawClient(server.address())
                         .send("GET /api/reload-configuration HTTP/1.1\r\nHost: x\r\n\r\n"));
-                assertThat(entered.tryAcquire(60, TimeUnit.SECONDS)).isTrue();
+                assertThat(reloadsStarted.tryAcquire(60, TimeUnit.SECONDS)).isTrue();
             }
             assertThat(CompletableFuture.runAsync(() -> {}, node.system.executionContext()))
                     .succeedsWithin(Duration.ofSeconds(20));
         } finally {
-            release.complete(new ConfigReloader.Outcome(true, ""));
+            reloadResult.complete(new ConfigReloader.Outcome(true, ""));
             clients.forEach(RawClient::close);
         }
     }

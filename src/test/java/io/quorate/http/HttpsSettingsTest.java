@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class HttpsSettingsTest {
 
-    private static final HttpsSettings.OrganizationalUnits DBA =
+    private static final HttpsSettings.OrganizationalUnits VALID_OUS =
             new HttpsSettings.OrganizationalUnits(List.of("dba", "ops"), false);
 
     @TempDir
@@ -63,7 +63,7 @@ class HttpsSettingsTest {
     /** @param client the name of the client certificate to present; empty for none */
     private HttpResponse<String> get(String path, String client) throws IOException, InterruptedException {
         SSLContext context = Certificates.forOtherNodes(
-                client.isEmpty() ? files.httpsSettings("server") : files.httpsSettings(client, DBA));
+                client.isEmpty() ? files.httpsSettings("server") : files.httpsSettings(client, VALID_OUS));
         HttpClient http = HttpClient.newBuilder().sslContext(context).build();
         int port = server.orElseThrow().address().getPort();
         return http.send(
@@ -86,18 +86,20 @@ class HttpsSettingsTest {
 
     @Test
     void requiresAClientCertificateWithAValidOu() throws IOException, InterruptedException {
-        listen(files.httpsSettings("server", DBA));
+        listen(files.httpsSettings("server", VALID_OUS));
         assertThat(statusAndBody("/api/lb-check", "dba")).isEqualTo("200 \"OK\"");
         assertThat(statusAndBody("/api/lb-check", "stranger")).isEqualTo("401 Invalid OU");
         assertThat(statusAndBody("/api/lb-check", "")).isEqualTo("401 No TLS");
         assertThat(statusAndBody("/hraftd/key/x", "")).isEqualTo("401 No TLS");
         assertThat(statusAndBody("/api/nothing", "")).isEqualTo("401 No TLS");
-        assertThat(get("/", "").statusCode()).as("web UI files need no client certificate").isNotEqualTo(401);
+        assertThat(get("/", "").statusCode())
+                .as("web UI files need no client certificate")
+                .isNotEqualTo(401);
     }
 
     @Test
-    void exemptsOnlyTheStatusPathFromTheClientCertificate() throws IOException, InterruptedException {
-        listen(files.httpsSettings("server", DBA));
+    void onlyTheStatusPathNeedsNoClientCertificate() throws IOException, InterruptedException {
+        listen(files.httpsSettings("server", VALID_OUS));
         assertThat(statusAndBody("/api/status", "")).startsWith("200 ");
         assertThat(statusAndBody("/api/clusters?x=/api/status", "")).isEqualTo("401 No TLS");
     }
@@ -110,7 +112,7 @@ class HttpsSettingsTest {
     }
 
     @Test
-    void newConnectionsUseRenewedFiles() throws IOException, InterruptedException {
+    void newConnectionsUseARenewedCertificate() throws IOException, InterruptedException {
         files.sign("renewed", "nodes");
         Path directory = Files.createDirectories(folder.resolve("own"));
         Files.copy(folder.resolve("server.pem"), directory.resolve("c.pem"), StandardCopyOption.REPLACE_EXISTING);
@@ -119,7 +121,9 @@ class HttpsSettingsTest {
                 directory.resolve("c.pem"), directory.resolve("k.pem"), Optional.empty(), false, Optional.empty()));
         assertThat(serverSubject()).contains("CN=server");
         Files.writeString(directory.resolve("c.pem"), "half a certificate");
-        assertThat(serverSubject()).as("the old certificate stays in use if the new file is invalid").contains("CN=server");
+        assertThat(serverSubject())
+                .as("the old certificate stays in use if the new file is invalid")
+                .contains("CN=server");
         Files.copy(folder.resolve("renewed.pem"), directory.resolve("c.pem"), StandardCopyOption.REPLACE_EXISTING);
         Files.copy(folder.resolve("renewed-key.pem"), directory.resolve("k.pem"), StandardCopyOption.REPLACE_EXISTING);
         Files.setLastModifiedTime(

@@ -29,7 +29,7 @@ class OpenApiTest {
     private static JsonNode document;
 
     @BeforeAll
-    static void read() {
+    static void fetchDocument() {
         node = new TestNode(FakeNodeCluster.ofThree());
         document = node.get("/api/v2/openapi.json").json();
     }
@@ -39,7 +39,7 @@ class OpenApiTest {
         node.close();
     }
 
-    private static Set<String> served() {
+    private static Set<String> servedEndpoints() {
         HttpSettings settings = HttpSettings.onLoopback(0);
         EndpointTable table = ApiRoutes.table(
                 node.system, node.ports, settings, SharedResources.of(node.system, settings, node.ports));
@@ -50,8 +50,9 @@ class OpenApiTest {
                                 "/",
                                 endpoint.pattern().subList(1, endpoint.pattern().size()))
                         .replaceAll(":([A-Za-z]+)", "{$1}");
-                String method =
-                        endpoint.requiredMethod().map(only -> only.value()).orElse("GET");
+                String method = endpoint.requiredMethod()
+                        .map(requiredMethod -> requiredMethod.value())
+                        .orElse("GET");
                 served.add(method + " /" + path);
             }
         }
@@ -67,7 +68,7 @@ class OpenApiTest {
                         .fieldNames()
                         .forEachRemaining(
                                 method -> described.add(method.toUpperCase(Locale.ROOT) + " " + path.getKey())));
-        assertThat(described).isEqualTo(served());
+        assertThat(described).isEqualTo(servedEndpoints());
     }
 
     @Test
@@ -98,12 +99,12 @@ class OpenApiTest {
 
     private static void checkOperation(String path, JsonNode operation) {
         assertThat(operation.path("summary").asText()).as(path).isNotEmpty();
-        Set<String> inPath = new TreeSet<>();
-        Set<String> seen = new HashSet<>();
+        Set<String> pathParameters = new TreeSet<>();
+        Set<String> seenParameters = new HashSet<>();
         for (JsonNode parameter : operation.path("parameters")) {
             String name = parameter.path("name").asText();
             String location = parameter.path("in").asText();
-            assertThat(seen.add(location + " " + name))
+            assertThat(seenParameters.add(location + " " + name))
                     .as("%s declares parameter %s only once", path, name)
                     .isTrue();
             assertThat(Set.of("path", "query", "header")).contains(location);
@@ -113,10 +114,10 @@ class OpenApiTest {
             assertThat(parameter.has("schema")).isTrue();
             if (location.equals("path")) {
                 assertThat(parameter.path("required").asBoolean()).isTrue();
-                inPath.add("{" + name + "}");
+                pathParameters.add("{" + name + "}");
             }
         }
-        assertThat(inPath).as(path).isEqualTo(parametersOf(path));
+        assertThat(pathParameters).as(path).isEqualTo(parametersOf(path));
         assertThat(operation.path("responses").size()).as(path).isPositive();
         operation.path("responses").properties().forEach(response -> {
             assertThat(response.getKey()).matches("[1-5]\\d\\d|default");
@@ -137,7 +138,7 @@ class OpenApiTest {
     @Test
     void operationIdsAreUnique() {
         List<String> ids = document.findValuesAsText("operationId");
-        assertThat(ids).doesNotHaveDuplicates().hasSize(served().size());
+        assertThat(ids).doesNotHaveDuplicates().hasSize(servedEndpoints().size());
     }
 
     @Test

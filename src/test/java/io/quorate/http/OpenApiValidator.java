@@ -22,10 +22,10 @@ import java.util.TreeMap;
 public final class OpenApiValidator {
 
     private static final ObjectMapper MAPPER = new ObjectMapper();
-    private static final String BASE = "/api/v2";
+    private static final String BASE_PATH = "/api/v2";
 
     private final JsonNode document;
-    private final Map<JsonNode, Schema> compiled = new HashMap<>();
+    private final Map<JsonNode, Schema> compiledSchemas = new HashMap<>();
     private final SchemaRegistry registry = SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12);
 
     public OpenApiValidator(JsonNode document) {
@@ -69,7 +69,7 @@ public final class OpenApiValidator {
     }
 
     private JsonNode operation(String method, String target) {
-        String path = target.replaceFirst("\\?.*", "").substring(BASE.length());
+        String path = target.replaceFirst("\\?.*", "").substring(BASE_PATH.length());
         JsonNode found = document.path("paths").properties().stream()
                 .filter(entry -> matchesTemplate(entry.getKey(), path.isEmpty() ? "/" : path))
                 .min((a, b) -> Integer.compare(parameterCount(a.getKey()), parameterCount(b.getKey())))
@@ -80,7 +80,7 @@ public final class OpenApiValidator {
 
     /** Maps the method and path of each documented operation to the names of its query parameters. */
     SortedMap<String, List<String>> operations() {
-        SortedMap<String, List<String>> all = new TreeMap<>();
+        SortedMap<String, List<String>> queryParametersByOperation = new TreeMap<>();
         document.path("paths")
                 .properties()
                 .forEach(path -> path.getValue().properties().forEach(operation -> {
@@ -90,9 +90,10 @@ public final class OpenApiValidator {
                             names.add(parameter.path("name").asText());
                         }
                     });
-                    all.put(operation.getKey().toUpperCase(Locale.ROOT) + " " + path.getKey(), names);
+                    queryParametersByOperation.put(
+                            operation.getKey().toUpperCase(Locale.ROOT) + " " + path.getKey(), names);
                 }));
-        return all;
+        return queryParametersByOperation;
     }
 
     private static int parameterCount(String template) {
@@ -112,7 +113,8 @@ public final class OpenApiValidator {
     private List<String> errors(JsonNode schema, String body) {
         List<String> errors = new ArrayList<>();
         try {
-            compiled.computeIfAbsent(schema, this::compile)
+            compiledSchemas
+                    .computeIfAbsent(schema, this::compile)
                     .validate(MAPPER.readTree(body))
                     .forEach(error -> errors.add(error.getInstanceLocation() + " " + error.getMessage()));
         } catch (IOException e) {

@@ -39,10 +39,11 @@ class OperationAnswersTest {
             Operation operation,
             List<InstanceKey> moved,
             Map<InstanceKey, String> failed,
-            Optional<InstanceKey> chosen,
+            Optional<InstanceKey> promotedReplica,
             String path) {
         node.operations.willReport(new OperationReport.Recalled(
-                operation, new Ending(moved, new TreeMap<>(), new TreeMap<>(failed), chosen, Optional.empty())));
+                operation,
+                new Ending(moved, new TreeMap<>(), new TreeMap<>(failed), promotedReplica, Optional.empty())));
         return node.get("/api/" + path).json().get("Message").asText();
     }
 

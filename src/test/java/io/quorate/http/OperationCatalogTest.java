@@ -21,11 +21,11 @@ import org.junit.jupiter.api.Test;
 
 class OperationCatalogTest {
 
-    private static final Map<String, String> SAMPLES =
+    private static final Map<String, String> SAMPLE_OPTION_VALUES =
             Map.of("flag", "true", "source, replica", "replica", "transactions", "");
 
     @Test
-    void everyOperationHasExactlyOneEntry() {
+    void everyOperationHasExactlyOneCatalogEntry() {
         List<String> types = new ClassFileImporter()
                         .withImportOption(new ImportOption.DoNotIncludeTests())
                         .importPackages("io.quorate.operations", "io.quorate.recovery")
@@ -36,30 +36,32 @@ class OperationCatalogTest {
                         .toList();
         assertThat(OperationCatalog.ALL).extracting(OperationKind::name).doesNotHaveDuplicates();
         assertThat(OperationCatalog.ALL)
-                .extracting(kind -> sample(kind).getClass().getName())
+                .extracting(kind -> sampleOperation(kind).getClass().getName())
                 .containsExactlyInAnyOrderElementsOf(types);
     }
 
     @Test
-    void theClientHasEveryCommandAndNoUnknownOperation() throws IOException {
-        List<String> planned = Files.readAllLines(Path.of("src/main/resources/io/quorate/cli/commands.txt")).stream()
-                .map(line -> line.split(" \\| "))
-                .filter(row -> row.length > 2 && row[1].equals("planned"))
-                .map(row -> firstElement(row[2]))
-                .filter(name -> !name.matches("(graceful|force)-master-.*"))
-                .toList();
+    void clientAndCatalogListTheSameOperationCommands() throws IOException {
+        List<String> clientCommands =
+                Files.readAllLines(Path.of("src/main/resources/io/quorate/cli/commands.txt")).stream()
+                        .map(line -> line.split(" \\| "))
+                        .filter(row -> row.length > 2 && row[1].equals("planned"))
+                        .map(row -> firstPathSegment(row[2]))
+                        .filter(name -> !name.matches("(graceful|force)-master-.*"))
+                        .toList();
         List<List<String>> commands = OperationCatalog.ALL.stream()
                 .flatMap(kind -> kind.commands().stream())
                 .map(command -> command.names().stream()
-                        .map(OperationCatalogTest::firstElement)
+                        .map(OperationCatalogTest::firstPathSegment)
                         .toList())
                 .toList();
-        assertThat(commands).allSatisfy(synonyms -> assertThat(synonyms).containsAnyElementsOf(planned));
-        assertThat(planned).isSubsetOf(commands.stream().flatMap(List::stream).toList());
+        assertThat(commands).allSatisfy(synonyms -> assertThat(synonyms).containsAnyElementsOf(clientCommands));
+        assertThat(clientCommands)
+                .isSubsetOf(commands.stream().flatMap(List::stream).toList());
     }
 
     @Test
-    void everyV1CommandRunsTheOperationOfItsEntry() {
+    void everyV1CommandRunsTheOperationThatTheCatalogAssignsToIt() {
         try (TestNode node = new TestNode()) {
             for (OperationKind kind : OperationCatalog.ALL) {
                 for (OperationKind.Command command : kind.commands()) {
@@ -67,11 +69,11 @@ class OperationCatalogTest {
                         if (name.endsWith("/")) {
                             continue; // The default target depends on the recovery history.
                         }
-                        String rest = kind.target().isPresent() ? "/db3/3306" : name.contains(":") ? "/3" : "";
-                        Operation expected = sample(kind);
+                        String pathSuffix = kind.target().isPresent() ? "/db3/3306" : name.contains(":") ? "/3" : "";
+                        Operation expected = sampleOperation(kind);
                         node.operations.requests.clear();
                         node.operations.willReport(new OperationReport.Broken(expected, "not run"));
-                        node.get("/api/" + firstElement(name) + "/db2/3306" + rest);
+                        node.get("/api/" + firstPathSegment(name) + "/db2/3306" + pathSuffix);
                         assertThat(node.operations.requests)
                                 .as(name)
                                 .singleElement()
@@ -86,13 +88,14 @@ class OperationCatalogTest {
         }
     }
 
-    private static String firstElement(String path) {
+    private static String firstPathSegment(String path) {
         return path.split("/")[0];
     }
 
-    private static Operation sample(OperationKind kind) {
+    private static Operation sampleOperation(OperationKind kind) {
         Map<String, String> options = new HashMap<>();
-        kind.options().forEach(option -> options.put(option.name(), SAMPLES.getOrDefault(option.kind(), "3")));
+        kind.options()
+                .forEach(option -> options.put(option.name(), SAMPLE_OPTION_VALUES.getOrDefault(option.kind(), "3")));
         return kind.make(new InstanceKey("db2", 3306), Optional.of(new InstanceKey("db3", 3306)), options);
     }
 }

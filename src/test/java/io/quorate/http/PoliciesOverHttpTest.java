@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class PoliciesOverHttpTest {
 
-    private static final String POLICY = "clusters/shop/policy";
+    private static final String POLICY_PATH = "clusters/shop/policy";
 
     private TestNode node;
     private OpenApiValidator openApiValidator;
@@ -65,9 +65,10 @@ class PoliciesOverHttpTest {
 
     @Test
     void changesApplyAtOnceAndReportTheSourceOfEachSetting() {
-        assertThat(valueAndSource(send("GET", POLICY, ""), "recoverPrimary")).isEqualTo("false by default");
+        assertThat(valueAndSource(send("GET", POLICY_PATH, ""), "recoverPrimary"))
+                .isEqualTo("false by default");
         TestNode.Response put =
-                send("PUT", POLICY, "{\"settings\":{\"recoverPrimary\":\"true\",\"relayLogs\":\"refuse\"}}");
+                send("PUT", POLICY_PATH, "{\"settings\":{\"recoverPrimary\":\"true\",\"relayLogs\":\"refuse\"}}");
         assertThat(put.status()).as(put.body()).isEqualTo(200);
         assertThat(valueAndSource(put, "recoverPrimary")).isEqualTo("true by cluster");
         assertThat(send("GET", "clusters/c-1", "")
@@ -77,28 +78,28 @@ class PoliciesOverHttpTest {
                 .isTrue();
 
         TestNode.Response patched =
-                send("PATCH", POLICY, "{\"settings\":{\"recoverPrimary\":null,\"sameRegion\":\"true\"}}");
+                send("PATCH", POLICY_PATH, "{\"settings\":{\"recoverPrimary\":null,\"sameRegion\":\"true\"}}");
         assertThat(valueAndSource(patched, "recoverPrimary")).isEqualTo("false by default");
         assertThat(valueAndSource(patched, "relayLogs")).isEqualTo("refuse by cluster");
         assertThat(valueAndSource(patched, "sameRegion")).isEqualTo("true by cluster");
 
-        assertThat(send("DELETE", POLICY, "").status()).isEqualTo(204);
-        assertThat(valueAndSource(send("GET", POLICY, ""), "relayLogs")).isEqualTo("wait by default");
+        assertThat(send("DELETE", POLICY_PATH, "").status()).isEqualTo(204);
+        assertThat(valueAndSource(send("GET", POLICY_PATH, ""), "relayLogs")).isEqualTo("wait by default");
     }
 
     @Test
     void dryRunAndStaleEtagChangeNothing() {
         String body = "{\"settings\":{\"sameRegion\":\"true\"}}";
-        TestNode.Response dryRun = send("PATCH", POLICY + "?dryRun=true", body);
+        TestNode.Response dryRun = send("PATCH", POLICY_PATH + "?dryRun=true", body);
         assertThat(valueAndSource(dryRun, "sameRegion")).isEqualTo("true by cluster");
-        assertThat(valueAndSource(send("GET", POLICY, ""), "sameRegion")).isEqualTo("false by default");
+        assertThat(valueAndSource(send("GET", POLICY_PATH, ""), "sameRegion")).isEqualTo("false by default");
 
-        String tag = node.raw(HttpRequest.GET("/api/v2/" + POLICY))
+        String etag = node.sendRaw(HttpRequest.GET("/api/v2/" + POLICY_PATH))
                 .getHeader("ETag")
                 .map(HttpHeader::value)
                 .orElseThrow();
-        assertThat(send("PATCH", POLICY, body, tag).status()).isEqualTo(200);
-        assertThat(send("PATCH", POLICY, body, tag).status()).isEqualTo(412);
+        assertThat(send("PATCH", POLICY_PATH, body, etag).status()).isEqualTo(200);
+        assertThat(send("PATCH", POLICY_PATH, body, etag).status()).isEqualTo(412);
     }
 
     @ParameterizedTest
@@ -112,7 +113,7 @@ class PoliciesOverHttpTest {
                 "hookSet|payments|defines no set",
             })
     void refusesUnknownSettingsAndInvalidValues(String name, String value, String expectedDetail) {
-        TestNode.Response response = send("PATCH", POLICY, "{\"settings\":{\"" + name + "\":\"" + value + "\"}}");
+        TestNode.Response response = send("PATCH", POLICY_PATH, "{\"settings\":{\"" + name + "\":\"" + value + "\"}}");
         assertThat(response.status()).isEqualTo(400);
         assertThat(response.json().path("detail").asText()).contains(expectedDetail);
     }

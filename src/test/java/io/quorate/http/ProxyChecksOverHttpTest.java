@@ -21,7 +21,7 @@ class ProxyChecksOverHttpTest {
                         .isEqualTo("ERROR");
             }
 
-            new PastRecoveries(node.log).recovered("db1", "db2");
+            new PastRecoveries(node.log).addCompleted("db1", "db2");
 
             assertThat(node.get("/api/primary-check/shop/db1/3306")
                             .json()

@@ -130,7 +130,7 @@ final class RaftNodes implements AutoCloseable {
                 new TestNode.FakeDiscovery(key -> {}),
                 new TestNode.FakeRecovery(),
                 operations.of(system, log, address),
-                new TestNode.FakeNames(),
+                new TestNode.FakeHostResolver(),
                 clock,
                 Optional.of(new LocalMember(log, address, address, 10_008, Optional.empty())),
                 Audit.NONE);

@@ -64,48 +64,49 @@ final class RawHttpConnection implements AutoCloseable {
         if (head.isEmpty()) {
             return new Reply(0, "", "", true);
         }
-        String lower = head.toLowerCase(Locale.ROOT);
+        String lowerCaseHead = head.toLowerCase(Locale.ROOT);
         int status = Integer.parseInt(head.substring(9, 12));
-        boolean closesConnection = lower.contains("\r\nconnection: close");
-        return new Reply(status, head, isHead || status == 304 || status == 204 ? "" : body(lower), closesConnection);
+        boolean closesConnection = lowerCaseHead.contains("\r\nconnection: close");
+        return new Reply(
+                status, head, isHead || status == 304 || status == 204 ? "" : body(lowerCaseHead), closesConnection);
     }
 
     private String head() throws IOException {
         ByteArrayOutputStream head = new ByteArrayOutputStream();
-        int last = 0;
+        int lastFourBytes = 0;
         for (int b = in.read(); b >= 0; b = in.read()) {
             head.write(b);
-            last = (last << 8) | b;
-            if (last == 0x0d0a0d0a) {
+            lastFourBytes = (lastFourBytes << 8) | b;
+            if (lastFourBytes == 0x0d0a0d0a) {
                 break;
             }
         }
         return head.toString(StandardCharsets.ISO_8859_1);
     }
 
-    private String body(String head) throws IOException {
-        int length = head.indexOf("\r\ncontent-length: ");
-        if (length >= 0) {
-            int end = head.indexOf("\r\n", length + 2);
-            return text(in.readNBytes(Integer.parseInt(head.substring(length + 18, end))));
+    private String body(String lowerCaseHead) throws IOException {
+        int contentLengthIndex = lowerCaseHead.indexOf("\r\ncontent-length: ");
+        if (contentLengthIndex >= 0) {
+            int end = lowerCaseHead.indexOf("\r\n", contentLengthIndex + 2);
+            return text(in.readNBytes(Integer.parseInt(lowerCaseHead.substring(contentLengthIndex + 18, end))));
         }
-        if (!head.contains("\r\ntransfer-encoding: chunked")) {
+        if (!lowerCaseHead.contains("\r\ntransfer-encoding: chunked")) {
             return text(in.readAllBytes());
         }
         ByteArrayOutputStream body = new ByteArrayOutputStream();
-        for (int size = chunk(); size > 0; size = chunk()) {
+        for (int size = readChunkSize(); size > 0; size = readChunkSize()) {
             body.writeBytes(in.readNBytes(size));
-            line();
+            readLine();
         }
-        line();
+        readLine();
         return text(body.toByteArray());
     }
 
-    private int chunk() throws IOException {
-        return Integer.parseInt(line(), 16);
+    private int readChunkSize() throws IOException {
+        return Integer.parseInt(readLine(), 16);
     }
 
-    private String line() throws IOException {
+    private String readLine() throws IOException {
         StringBuilder line = new StringBuilder();
         for (int b = in.read(); b >= 0 && b != '\n'; b = in.read()) {
             if (b != '\r') {

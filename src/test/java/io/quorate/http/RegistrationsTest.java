@@ -47,7 +47,7 @@ class RegistrationsTest {
         return response.body();
     }
 
-    private String error(String path) {
+    private String errorMessage(String path) {
         TestNode.Response response = node.get("/api/" + path);
         assertThat(response.status()).isEqualTo(500);
         assertThat(response.json().get("Code").asText()).isEqualTo("ERROR");
@@ -87,11 +87,12 @@ class RegistrationsTest {
     @Test
     void poolInstancesAreReturnedAsFullInstanceDocuments() {
         node.get("/api/submit-pool-instances/readers?instances=db2,db3,pay2");
-        JsonNode found = node.get("/api/heuristic-cluster-pool-instances/shop/").details();
-        assertThat(found).hasSize(2);
-        assertThat(found.get(0).get("Key").toString()).isEqualTo(DB2);
+        JsonNode poolInstances =
+                node.get("/api/heuristic-cluster-pool-instances/shop/").details();
+        assertThat(poolInstances).hasSize(2);
+        assertThat(poolInstances.get(0).get("Key").toString()).isEqualTo(DB2);
         assertThat(details("heuristic-cluster-pool-instances/shop/none")).isEqualTo("[]");
-        assertThat(error("heuristic-cluster-pool-instances/nothing")).contains("'nothing'");
+        assertThat(errorMessage("heuristic-cluster-pool-instances/nothing")).contains("'nothing'");
     }
 
     @Test
@@ -99,11 +100,11 @@ class RegistrationsTest {
         node.get("/api/submit-pool-instances/readers?instances=db2,db3");
         assertThat(details("heuristic-cluster-pool-lag/shop")).isEqualTo("0");
         assertThat(details("heuristic-cluster-pool-lag/shop/readers")).isEqualTo("0");
-        assertThat(error("heuristic-cluster-pool-lag/shop/writers"))
+        assertThat(errorMessage("heuristic-cluster-pool-lag/shop/writers"))
                 .isEqualTo(
                         "No instances found in GetInstancesMaxLag: no pool member in cluster db1:3306 and pool writers whose lag is known");
         node.get("/api/submit-pool-instances/broken?instances=pay2");
-        assertThat(error("heuristic-cluster-pool-lag/pay1:3306/broken")).endsWith("whose lag is known");
+        assertThat(errorMessage("heuristic-cluster-pool-lag/pay1:3306/broken")).endsWith("whose lag is known");
     }
 
     @ParameterizedTest
@@ -121,8 +122,8 @@ class RegistrationsTest {
                 "set-heuristic-domain-instance/shop"
             })
     void endpointsRequireWritePermission(String path) {
-        try (TestNode readOnly = new TestNode(AuthenticatorTest.readOnly())) {
-            TestNode.Response response = readOnly.get("/api/" + path);
+        try (TestNode readOnlyNode = new TestNode(AuthenticatorTest.readOnlySettings())) {
+            TestNode.Response response = readOnlyNode.get("/api/" + path);
             assertThat(response.status()).isEqualTo(500);
             assertThat(response.json().get("Message").asText()).isEqualTo("Unauthorized");
         }
@@ -156,10 +157,10 @@ class RegistrationsTest {
 
     @Test
     void domainInstanceIsSetToThePrimary() {
-        assertThat(error("heuristic-domain-instance/shop")).startsWith("No instance is associated with domain");
+        assertThat(errorMessage("heuristic-domain-instance/shop")).startsWith("No instance is associated with domain");
         assertThat(details("set-heuristic-domain-instance/shop")).isEqualTo(DB1);
         assertThat(details("heuristic-domain-instance/db2:3306")).isEqualTo(DB1);
-        assertThat(error("set-heuristic-domain-instance/pay1:3306")).contains("has no known domain");
+        assertThat(errorMessage("set-heuristic-domain-instance/pay1:3306")).contains("has no known domain");
     }
 
     @Test
@@ -175,7 +176,7 @@ class RegistrationsTest {
                 .contains("mysql/master/pay1:3306/port")
                 .doesNotContain("pay1:3306/ipv4");
         assertThat(node.log.state().keyValues().get("mysql/master/shop/port")).contains("3306");
-        assertThat(error("submit-masters-to-kv-stores/nothing")).contains("'nothing'");
+        assertThat(errorMessage("submit-masters-to-kv-stores/nothing")).contains("'nothing'");
     }
 
     @Test
@@ -189,13 +190,16 @@ class RegistrationsTest {
     @Test
     void rendersARecordedTopologyByTime() {
         long now = TestNode.NOW.getEpochSecond();
-        assertThat(error("topology/shop?at=" + now)).startsWith("No topology of cluster db1:3306 was recorded by 2026");
+        assertThat(errorMessage("topology/shop?at=" + now))
+                .startsWith("No topology of cluster db1:3306 was recorded by 2026");
         assertThat(details("snapshot-topologies")).startsWith("\"Took ");
-        for (String form : List.of("topology", "topology-tabulated", "topology-tags")) {
-            assertThat(node.get("/api/" + form + "/shop?at=" + now).details().asText())
+        for (String endpoint : List.of("topology", "topology-tabulated", "topology-tags")) {
+            assertThat(node.get("/api/" + endpoint + "/shop?at=" + now)
+                            .details()
+                            .asText())
                     .isEqualTo("db1:3306\n- db2:3306\n- db3:3306");
         }
-        assertThat(error("topology/shop?at=" + (now - 1))).startsWith("No topology");
-        assertThat(error("topology/shop?at=soon")).isEqualTo("Invalid at: 'soon' is not a Unix timestamp");
+        assertThat(errorMessage("topology/shop?at=" + (now - 1))).startsWith("No topology");
+        assertThat(errorMessage("topology/shop?at=soon")).isEqualTo("Invalid at: 'soon' is not a Unix timestamp");
     }
 }

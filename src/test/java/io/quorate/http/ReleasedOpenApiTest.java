@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** The OpenAPI document only grows: every released path, parameter, schema, field and enum value is still there. */
 class ReleasedOpenApiTest {
 
-    private static final Set<String> PROSE = Set.of("description", "summary", "title", "version");
+    private static final Set<String> DESCRIPTIVE_FIELDS = Set.of("description", "summary", "title", "version");
 
     @Test
     void nothingReleasedIsRemovedOrRenamed() throws IOException {
@@ -37,7 +37,7 @@ class ReleasedOpenApiTest {
         } else if (node.isObject()) {
             leaves.add(path);
             node.forEachEntry((name, value) -> {
-                if (!value.isTextual() || !PROSE.contains(name)) {
+                if (!value.isTextual() || !DESCRIPTIVE_FIELDS.contains(name)) {
                     flatten(path + " " + name, value, leaves);
                 }
             });

@@ -42,7 +42,7 @@ class RepeatedOperationIT {
 
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final String RELOCATE = "/api/relocate/db2/3306/db3/3306";
+    private static final String RELOCATE_PATH = "/api/relocate/db2/3306/db3/3306";
 
     @TempDir
     private Path folder;
@@ -53,7 +53,7 @@ class RepeatedOperationIT {
             + db3 gtid=1-900
             """);
     private final FakeServers servers = FakeServers.of(topology);
-    private final ExecutorService blocking = Executors.newCachedThreadPool();
+    private final ExecutorService blockingExecutor = Executors.newCachedThreadPool();
     private final CountDownLatch operationStarted = new CountDownLatch(1);
     private final CountDownLatch operationReleased = new CountDownLatch(1);
     private RaftNodes nodes;
@@ -76,7 +76,7 @@ class RepeatedOperationIT {
     void stop() {
         operationReleased.countDown();
         nodes.close();
-        blocking.shutdownNow();
+        blockingExecutor.shutdownNow();
     }
 
     private OperationCommands operations(ActorSystem<Void> system, RaftLog log, String address) {
@@ -87,7 +87,7 @@ class RepeatedOperationIT {
                 key -> topology.member(key).map(m -> topology),
                 key -> CompletableFuture.completedFuture(null),
                 () -> OperationPolicy.DEFAULTS,
-                new ThreadTasks(blocking, InstantSource.fixed(Topologies.NOW)));
+                new ThreadTasks(blockingExecutor, InstantSource.fixed(Topologies.NOW)));
         Operations operations = new Operations(services);
         system.getWhenTerminated().thenRun(operations::close);
         return new OperatorOperations(operations, services.policySupplier(), OperationCommands.NONE.queries());
@@ -119,7 +119,7 @@ class RepeatedOperationIT {
     }
 
     /** Waits for a follower that knows its leader. */
-    private Member follower() {
+    private Member awaitFollower() {
         return await().atMost(TIMEOUT)
                 .until(
                         () -> nodes.members().stream()
@@ -142,42 +142,44 @@ class RepeatedOperationIT {
     private void postAndDisconnect(Member member) throws InterruptedException {
         URI uri = URI.create(member.uri());
         try (RawClient client = new RawClient(new InetSocketAddress(uri.getHost(), uri.getPort()))) {
-            client.send("POST " + RELOCATE + " HTTP/1.1\r\nHost: any\r\nX-Request-Id: r1\r\nContent-Length: 0\r\n\r\n");
+            client.send("POST " + RELOCATE_PATH
+                    + " HTTP/1.1\r\nHost: any\r\nX-Request-Id: r1\r\nContent-Length: 0\r\n\r\n");
             operationStarted.await();
         }
     }
 
     @Test
     void requestRetriedAfterADisconnectRunsOnce() throws InterruptedException {
-        postAndDisconnect(follower());
-        CompletableFuture<HttpResponse<String>> retry = post(follower(), RELOCATE);
-        CompletableFuture<HttpResponse<String>> retryOnLeader = post(leader().orElseThrow(), RELOCATE);
-        HttpResponse<String> other =
+        postAndDisconnect(awaitFollower());
+        CompletableFuture<HttpResponse<String>> retry = post(awaitFollower(), RELOCATE_PATH);
+        CompletableFuture<HttpResponse<String>> retryOnLeader = post(leader().orElseThrow(), RELOCATE_PATH);
+        HttpResponse<String> reusedIdResponse =
                 post(leader().orElseThrow(), "/api/relocate/db3/3306/db2/3306").join();
-        assertThat(other.body()).contains("request id r1 was already used to ");
+        assertThat(reusedIdResponse.body()).contains("request id r1 was already used to ");
         assertThat(changeSourceCount()).isLessThanOrEqualTo(1);
         operationReleased.countDown();
         assertThat(retry.join().statusCode()).as(retry.join().body()).isEqualTo(200);
         assertThat(retryOnLeader.join().body()).isEqualTo(retry.join().body());
-        Member follower = follower();
+        Member follower = awaitFollower();
         assertThat(get(follower, "/api/raft-yield/" + follower.address()).statusCode())
                 .isEqualTo(200);
         await().atMost(TIMEOUT).until(() -> get(follower, "/api/leader-check").statusCode() == 200);
-        HttpResponse<String> fromNextLeader = post(follower(), RELOCATE).join();
+        HttpResponse<String> fromNextLeader =
+                post(awaitFollower(), RELOCATE_PATH).join();
         assertThat(fromNextLeader.body()).contains("\"Code\":\"OK\"").contains("relocated below");
         assertThat(changeSourceCount()).isEqualTo(1);
     }
 
     @Test
     void newLeaderDoesNotRepeatAnOperationThatADeadLeaderStarted() throws InterruptedException {
-        Member first = leader().orElseThrow();
-        postAndDisconnect(first);
-        nodes.terminate(first);
+        Member oldLeader = leader().orElseThrow();
+        postAndDisconnect(oldLeader);
+        nodes.terminate(oldLeader);
         await().atMost(TIMEOUT).until(() -> leader().isPresent());
-        HttpResponse<String> retry = post(follower(), RELOCATE).join();
+        HttpResponse<String> retry = post(awaitFollower(), RELOCATE_PATH).join();
         assertThat(retry.statusCode()).isEqualTo(500);
         assertThat(retry.body())
-                .contains("It is not known whether this took effect: " + first.address()
+                .contains("It is not known whether this took effect: " + oldLeader.address()
                         + " started the operation under");
         HttpResponse<String> v2Response = CLIENT.sendAsync(
                         HttpRequest.newBuilder(URI.create(leader().orElseThrow().uri() + "/api/v2/operations"))

@@ -26,7 +26,7 @@ class RequestGuardsTest {
 
     @Test
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void aLikePatternOfManyWildcardsIsAnswered() {
+    void likePatternWithManyWildcardsDoesNotHang() {
         assertThat(node.get("/api/problems/" + "%25".repeat(300) + "x").json()).isEmpty();
     }
 
@@ -34,22 +34,22 @@ class RequestGuardsTest {
     void likeAgreesWithTheEquivalentRegularExpression() {
         Random random = new Random(5);
         for (int i = 0; i < 5_000; i++) {
-            String like = word(random, "aB%_");
-            String text = word(random, "Ab%");
+            String like = randomString(random, "aB%_");
+            String text = randomString(random, "Ab%");
             assertThat(SqlLike.matcher(like).test(text))
                     .as("%s LIKE %s", text, like)
                     .isEqualTo(text.matches("(?i)" + like.replace("%", ".*").replace('_', '.')));
         }
     }
 
-    private static String word(Random random, String letters) {
+    private static String randomString(Random random, String letters) {
         return random.ints(random.nextInt(7), 0, letters.length())
                 .mapToObj(i -> letters.substring(i, i + 1))
                 .collect(Collectors.joining());
     }
 
     @Test
-    void anAliasMustFitIntoItsPublishedKeys() {
+    void refusesAnAliasThatIsTooLongForItsPublishedKeys() {
         for (String alias : List.of("a".repeat(600), "a".repeat(491), "€".repeat(200))) {
             assertThat(node.get("/api/set-cluster-alias/shop?alias=" + URLEncoder.encode(alias, StandardCharsets.UTF_8))
                             .status())
@@ -71,7 +71,7 @@ class RequestGuardsTest {
     }
 
     @Test
-    void aDryRunChangesNothingHoweverItIsSpelled() {
+    void everySpellingOfDryRunChangesNothing() {
         for (String query : List.of(
                 "dryRun=true",
                 "dryRun=1",
@@ -100,22 +100,22 @@ class RequestGuardsTest {
     }
 
     @Test
-    void anUnknownOrUsedTokenIsRefusedBeforeProposing() {
+    void refusesAnUnknownOrUsedTokenWithoutWritingToTheRaftLog() {
         String token = node.get("/api/generate-access-token/ann").details().asText();
         assertThat(node.get("/web/access-token?publicToken=" + token).status()).isEqualTo(302);
-        int proposed = node.log.proposed().size();
-        for (String bad : List.of("a".repeat(15_000), "a".repeat(token.length()), "", token)) {
-            assertThat(node.get("/web/access-token?publicToken=" + bad)
+        int proposalCountBefore = node.log.proposed().size();
+        for (String invalidToken : List.of("a".repeat(15_000), "a".repeat(token.length()), "", token)) {
+            assertThat(node.get("/web/access-token?publicToken=" + invalidToken)
                             .json()
                             .path("Code")
                             .asText())
                     .isEqualTo("ERROR");
         }
-        assertThat(node.log.proposed().size()).isEqualTo(proposed);
+        assertThat(node.log.proposed().size()).isEqualTo(proposalCountBefore);
     }
 
     @Test
-    void aTagIsStoredAsTyped() {
+    void storesATagValueUnchanged() {
         node.get("/api/tag/db1/3306?tag=note=do%20not%20touch!");
         assertThat(node.get("/api/tag-value/db1/3306/note").json().asText()).isEqualTo("do not touch!");
         assertThat(node.get("/api/tagged?tag=note=do%20not%20touch!,!other").json())

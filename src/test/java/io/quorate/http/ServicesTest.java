@@ -18,21 +18,22 @@ import org.junit.jupiter.api.Test;
 class ServicesTest {
 
     @Test
-    void aDirectCallGetsDefaultsValidationAndAuditEntries() {
+    void directCallAppliesDefaultsValidatesInputAndIsAudited() {
         HttpSettings settings = HttpSettings.onLoopback(0);
         InstanceKey key = new InstanceKey("db2", 3306);
         try (TestNode node = TestNode.audited(settings)) {
             Services services = new Services(node.ports, settings.forServices());
             Downtimes downtimes = services.downtimes();
-            Function<Duration, Downtime> begin = length -> TestNode.await(services.audited(
+            Function<Duration, Downtime> beginDowntime = duration -> TestNode.await(services.audited(
                     "begin-downtime",
                     Optional.of(key),
                     "ann",
                     "begun",
-                    by -> downtimes.begin(by, key, downtimes.period("ann", "upgrade", length))));
+                    origin -> downtimes.begin(origin, key, downtimes.period("ann", "upgrade", duration))));
 
-            assertThat(begin.apply(Duration.ZERO).ends()).isEqualTo(TestNode.NOW.plusSeconds(600));
-            assertThatThrownBy(() -> begin.apply(Duration.ofSeconds(-1))).hasRootCauseInstanceOf(Rejected.class);
+            assertThat(beginDowntime.apply(Duration.ZERO).ends()).isEqualTo(TestNode.NOW.plusSeconds(600));
+            assertThatThrownBy(() -> beginDowntime.apply(Duration.ofSeconds(-1)))
+                    .hasRootCauseInstanceOf(Rejected.class);
 
             assertThat(node.get("/api/v2/instances/db2/downtime")
                             .json()

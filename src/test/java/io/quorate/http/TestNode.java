@@ -68,7 +68,7 @@ import java.util.function.Consumer;
 public final class TestNode implements AutoCloseable {
 
     public static final Instant NOW = SampleServers.NOW;
-    private static final Instant STARTED = NOW.minusSeconds(60);
+    private static final Instant DEFAULT_START_TIME = NOW.minusSeconds(60);
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
     public final FakeLog log = new FakeLog();
@@ -101,38 +101,38 @@ public final class TestNode implements AutoCloseable {
     }
 
     public TestNode(HttpSettings settings) {
-        this(settings, Optional.empty(), false, STARTED);
+        this(settings, Optional.empty(), false, DEFAULT_START_TIME);
     }
 
     /** Creates a Raft member at 10.0.0.1:10008. */
-    public TestNode(FakeNodeCluster group) {
-        this(group, STARTED);
+    public TestNode(FakeNodeCluster raftCluster) {
+        this(raftCluster, DEFAULT_START_TIME);
     }
 
-    private TestNode(FakeNodeCluster group, Instant startedAt) {
+    private TestNode(FakeNodeCluster raftCluster, Instant startedAt) {
         this(
                 HttpSettings.onLoopback(0),
-                Optional.of(new LocalMember(group, "0.0.0.0:10008", "10.0.0.1:10008", 10008, Optional.empty())),
+                Optional.of(new LocalMember(raftCluster, "0.0.0.0:10008", "10.0.0.1:10008", 10008, Optional.empty())),
                 false,
                 startedAt);
     }
 
     /** Creates a Raft member whose start time is {@link #NOW}. */
-    public static TestNode justStarted(FakeNodeCluster group) {
-        return new TestNode(group, NOW);
+    public static TestNode justStarted(FakeNodeCluster raftCluster) {
+        return new TestNode(raftCluster, NOW);
     }
 
     /** Creates a node that writes audit records to its log. */
     public static TestNode audited(HttpSettings settings) {
-        return new TestNode(settings, Optional.empty(), true, STARTED);
+        return new TestNode(settings, Optional.empty(), true, DEFAULT_START_TIME);
     }
 
-    public static TestNode audited(FakeNodeCluster group) {
+    public static TestNode audited(FakeNodeCluster raftCluster) {
         return new TestNode(
                 HttpSettings.onLoopback(0),
-                Optional.of(new LocalMember(group, "0.0.0.0:10008", "10.0.0.1:10008", 10008, Optional.empty())),
+                Optional.of(new LocalMember(raftCluster, "0.0.0.0:10008", "10.0.0.1:10008", 10008, Optional.empty())),
                 true,
-                STARTED);
+                DEFAULT_START_TIME);
     }
 
     private Audit audit() {
@@ -152,7 +152,7 @@ public final class TestNode implements AutoCloseable {
                 new FakeDiscovery(this::discover),
                 recovery,
                 operations,
-                new FakeNames(),
+                new FakeHostResolver(),
                 InstantSource.fixed(NOW),
                 localMember,
                 isAudited ? audit() : Audit.NONE);
@@ -201,12 +201,12 @@ public final class TestNode implements AutoCloseable {
         return send(HttpRequest.GET(path));
     }
 
-    public HttpResponse raw(HttpRequest request) {
+    public HttpResponse sendRaw(HttpRequest request) {
         return await(rootHandler.handle(request));
     }
 
     public Response send(HttpRequest request) {
-        HttpResponse response = raw(request);
+        HttpResponse response = sendRaw(request);
         String body = await(response.entity().toStrict(60_000, Materializer.matFromSystem(system)))
                 .getData()
                 .decodeString(StandardCharsets.UTF_8);
@@ -316,17 +316,18 @@ public final class TestNode implements AutoCloseable {
 
     /** Refuses every operation with an unknown-server error until {@link #willReport} sets a report. */
     public static final class FakeOperations implements OperationCommands {
-        private volatile Optional<OperationReport> next = Optional.empty();
+        private volatile Optional<OperationReport> scriptedReport = Optional.empty();
         final List<OperationRequest> requests = new CopyOnWriteArrayList<>();
 
         public void willReport(OperationReport report) {
-            next = Optional.of(report);
+            scriptedReport = Optional.of(report);
         }
 
         @Override
         public CompletionStage<OperationReport> run(OperationRequest request) {
             requests.add(request);
-            return next.<CompletionStage<OperationReport>>map(CompletableFuture::completedFuture)
+            return scriptedReport
+                    .<CompletionStage<OperationReport>>map(CompletableFuture::completedFuture)
                     .orElseGet(() -> NONE.run(request));
         }
 
@@ -342,7 +343,7 @@ public final class TestNode implements AutoCloseable {
     }
 
     /** Resolves {@code shop-vip} to {@code db1}, and fails for {@code bad.host}. */
-    static final class FakeNames implements HostNames {
+    static final class FakeHostResolver implements HostNames {
 
         @Override
         public CompletionStage<String> resolve(String host) {

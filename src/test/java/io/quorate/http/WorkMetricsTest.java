@@ -24,20 +24,20 @@ class WorkMetricsTest {
     @BeforeAll
     static void start() {
         node = new TestNode();
-        probe(2_500, 3_000);
-        probe(1_200, 400);
-        probe(900, 10);
+        addProbeSample(2_500, 3_000);
+        addProbeSample(1_200, 400);
+        addProbeSample(900, 10);
     }
 
-    private static void probe(long endedMillisAgo, long tookMillis) {
-        Duration took = Duration.ofMillis(tookMillis);
+    private static void addProbeSample(long endedMillisAgo, long durationMillis) {
+        Duration duration = Duration.ofMillis(durationMillis);
         node.readModel
                 .probes()
                 .add(new ProbeSample(
                         TestNode.NOW.minusMillis(endedMillisAgo),
                         SampleServers.key("db1"),
-                        took,
-                        took,
+                        duration,
+                        duration,
                         Duration.ZERO,
                         Optional.empty()));
     }

@@ -51,9 +51,9 @@ class JmxAgentTest {
                 new JmxOperations(() -> new Services(node.ports, settings.forServices()), isReadOnly::get));
     }
 
-    private RemoteJmx remote(boolean readsOnly) throws IOException {
+    private RemoteJmx startRemoteJmx(boolean readOnly) throws IOException {
         return new RemoteJmx(
-                new RemoteJmx.Listener("127.0.0.1", 0, "dba", Secret.of("right"), readsOnly, Optional.empty()), server);
+                new RemoteJmx.Listener("127.0.0.1", 0, "dba", Secret.of("right"), readOnly, Optional.empty()), server);
     }
 
     private void awaitBeans(int count) {
@@ -79,9 +79,9 @@ class JmxAgentTest {
         node.readModel.withdraw(SampleServers.payments().name());
         node.readModel.publish(
                 SampleServers.topology("odd:3306", SampleServers.seen(SampleServers.primary("odd", alias))));
-        ObjectName odd = JmxClient.name("Cluster,name=" + ObjectName.quote(alias));
-        await().atMost(Duration.ofSeconds(60)).until(() -> server.isRegistered(odd));
-        assertThat(server.getAttribute(odd, "Primary")).isEqualTo("odd:3306");
+        ObjectName quotedBeanName = JmxClient.name("Cluster,name=" + ObjectName.quote(alias));
+        await().atMost(Duration.ofSeconds(60)).until(() -> server.isRegistered(quotedBeanName));
+        assertThat(server.getAttribute(quotedBeanName, "Primary")).isEqualTo("odd:3306");
 
         try (JmxAgent second = agent()) {
             awaitBeans(6);
@@ -91,7 +91,7 @@ class JmxAgentTest {
 
     /** The promoted server has left the old primary's topology, and its own topology is not published yet. */
     @Test
-    void keepsAClusterBeanWhileItsPrimaryChangesTopologiesButNotOnceItIsForgotten() throws JMException {
+    void keepsAClusterBeanDuringAFailoverAndRemovesItWhenForgotten() throws JMException {
         InstanceKey promoted = InstanceKey.parse("db2:3306").orElseThrow();
         TreeSet<InstanceKey> members = new TreeSet<>(List.of(promoted));
         apply(new FleetChange.Discover(members));
@@ -122,10 +122,11 @@ class JmxAgentTest {
     void requiresThePasswordAndOffersOnlyQuoratesOperations() throws Exception {
         ObjectName memory = new ObjectName(ManagementFactory.MEMORY_MXBEAN_NAME);
         server.registerMBean(ManagementFactory.getMemoryMXBean(), memory);
-        try (RemoteJmx remote = remote(false);
+        try (RemoteJmx remote = startRemoteJmx(false);
                 JmxClient client = new JmxClient(remote.port(), "dba", "right")) {
-            for (String[] wrong : new String[][] {{}, {"dba", ""}, {"dba", "wrong"}, {"other", "right"}}) {
-                assertThatThrownBy(() -> new JmxClient(remote.port(), wrong)).isInstanceOf(SecurityException.class);
+            for (String[] wrongCredentials : new String[][] {{}, {"dba", ""}, {"dba", "wrong"}, {"other", "right"}}) {
+                assertThatThrownBy(() -> new JmxClient(remote.port(), wrongCredentials))
+                        .isInstanceOf(SecurityException.class);
             }
             assertThat(client.server().getAttribute(memory, "HeapMemoryUsage")).isNotNull();
             assertThatThrownBy(() -> client.server().invoke(memory, "gc", null, null))
@@ -157,7 +158,7 @@ class JmxAgentTest {
 
     @Test
     void changesNothingWhenReadOnly() throws Exception {
-        try (RemoteJmx remote = remote(true);
+        try (RemoteJmx remote = startRemoteJmx(true);
                 JmxClient client = new JmxClient(remote.port(), "dba", "right")) {
             assertThat(client.get("Node", "ClusterCount")).isEqualTo(2);
             assertThatThrownBy(() -> client.call("Node", "disableRecoveries")).isInstanceOf(SecurityException.class);
@@ -170,7 +171,7 @@ class JmxAgentTest {
 
     @Test
     void reportsRefusalsAsJdkExceptions() throws Exception {
-        try (RemoteJmx remote = remote(false);
+        try (RemoteJmx remote = startRemoteJmx(false);
                 JmxClient client = new JmxClient(remote.port(), "dba", "right")) {
             assertThatThrownBy(() -> client.call("Node", "beginDowntime", "db2:3306", "disk", -1))
                     .hasRootCauseExactlyInstanceOf(IllegalArgumentException.class);

@@ -29,7 +29,7 @@ abstract class ActorRecoveryContract {
     @BeforeEach
     void start() throws Exception {
         store = newStore();
-        begin();
+        startActorSystem();
     }
 
     @AfterEach
@@ -37,102 +37,102 @@ abstract class ActorRecoveryContract {
         TestKit.shutdownActorSystem(system);
     }
 
-    private void begin() {
+    private void startActorSystem() {
         system = store.start();
         probe = new TestKit(system);
     }
 
     private void restart() {
         stop();
-        begin();
+        startActorSystem();
     }
 
-    private Object next() {
+    private Object nextMessage() {
         return probe.receiveOne(JournalClient.TIMEOUT);
     }
 
-    private ActorRef register() {
+    private ActorRef startRegister() {
         ActorRef register = system.actorOf(ClassicRegister.props("register", probe.getRef()));
-        assertThat(next()).isEqualTo("ready");
+        assertThat(nextMessage()).isEqualTo("ready");
         return register;
     }
 
     private void add(ActorRef register, boolean async, String... texts) {
         register.tell(new ClassicRegister.Add(List.of(texts), async), probe.getRef());
         for (String text : texts) {
-            assertThat(next()).isEqualTo(text);
+            assertThat(nextMessage()).isEqualTo(text);
         }
     }
 
     private Object list(ActorRef register) {
         register.tell("list", probe.getRef());
-        return next();
+        return nextMessage();
     }
 
     @Test
     void aClassicActorRecoversItsEvents() {
-        add(register(), false, "a", "b", "c");
+        add(startRegister(), false, "a", "b", "c");
         restart();
-        assertThat(list(register())).isEqualTo(List.of("a", "b", "c"));
+        assertThat(list(startRegister())).isEqualTo(List.of("a", "b", "c"));
     }
 
     @Test
     void aClassicActorRecoversItsSnapshotAndLaterEvents() {
-        ActorRef register = register();
+        ActorRef register = startRegister();
         add(register, false, "a", "b");
         register.tell("snapshot", probe.getRef());
-        assertThat(next()).isEqualTo("done");
+        assertThat(nextMessage()).isEqualTo("done");
         register.tell("forget", probe.getRef());
-        assertThat(next()).isEqualTo("done");
+        assertThat(nextMessage()).isEqualTo("done");
         add(register, false, "c");
         restart();
-        ActorRef again = register();
-        assertThat(list(again)).isEqualTo(List.of("a", "b", "c"));
-        add(again, false, "d");
+        ActorRef recovered = startRegister();
+        assertThat(list(recovered)).isEqualTo(List.of("a", "b", "c"));
+        add(recovered, false, "d");
         restart();
-        assertThat(list(register())).isEqualTo(List.of("a", "b", "c", "d"));
+        assertThat(list(startRegister())).isEqualTo(List.of("a", "b", "c", "d"));
     }
 
     @Test
     void aClassicActorRecoversManyAsynchronousEventsInOrder() {
-        ActorRef register = register();
+        ActorRef register = startRegister();
         List<String> texts = IntStream.range(0, 5000).mapToObj(i -> "t" + i).toList();
         texts.forEach(text -> register.tell(new ClassicRegister.Add(List.of(text), true), probe.getRef()));
-        texts.forEach(text -> assertThat(next()).isEqualTo(text));
+        texts.forEach(text -> assertThat(nextMessage()).isEqualTo(text));
         restart();
-        assertThat(list(register())).isEqualTo(texts);
+        assertThat(list(startRegister())).isEqualTo(texts);
     }
 
     @Test
     void aClassicActorContinuesAfterARejectedEvent() {
-        ActorRef register = register();
+        ActorRef register = startRegister();
         add(register, false, "a");
         register.tell(new ClassicRegister.Reject(new JournalContract.Unserializable(1)), probe.getRef());
-        assertThat((String) next()).startsWith("rejected: ");
+        assertThat((String) nextMessage()).startsWith("rejected: ");
         add(register, false, "b");
         restart();
-        ActorRef again = register();
-        assertThat(list(again)).isEqualTo(List.of("a", "b"));
-        add(again, false, "c");
+        ActorRef recovered = startRegister();
+        assertThat(list(recovered)).isEqualTo(List.of("a", "b"));
+        add(recovered, false, "c");
     }
 
     @Test
     void anActorDoesNotStartOnADamagedJournal() {
-        add(register(), false, "a", "b", "c");
+        add(startRegister(), false, "a", "b", "c");
         stop();
         store.sql("UPDATE journal_event SET payload = 'x' WHERE sequence_nr = 2");
-        begin();
+        startActorSystem();
         system.actorOf(ClassicRegister.props("register", probe.getRef()));
-        assertThat((String) next()).startsWith("not recovered: ").contains("'register', sequence number 2");
+        assertThat((String) nextMessage()).startsWith("not recovered: ").contains("'register', sequence number 2");
     }
 
     @Test
     void aSecondWriterOfAPersistenceIdFails() {
-        ActorRef first = register();
-        ActorRef second = register();
+        ActorRef first = startRegister();
+        ActorRef second = startRegister();
         add(first, false, "a");
         second.tell(new ClassicRegister.Add(List.of("b"), false), probe.getRef());
-        assertThat((String) next())
+        assertThat((String) nextMessage())
                 .startsWith("failed: ")
                 .contains("refuses sequence number 1 of persistence id 'register'");
         add(first, false, "c");
@@ -147,9 +147,9 @@ abstract class ActorRecoveryContract {
         String before = read(register);
         assertThat(before).startsWith("000111").hasSize(36);
         restart();
-        var again = Adapter.spawn(system, TypedRegister.create("typed"), "typed");
-        assertThat(read(again)).isEqualTo(before);
-        append(again, "x", 1);
+        var recovered = Adapter.spawn(system, TypedRegister.create("typed"), "typed");
+        assertThat(read(recovered)).isEqualTo(before);
+        append(recovered, "x", 1);
         restart();
         assertThat(read(Adapter.spawn(system, TypedRegister.create("typed"), "typed")))
                 .isEqualTo(before + "x");

@@ -18,16 +18,16 @@ final class CrashingWriter {
 
     /** Arguments: the database file, the persistence ids. */
     public static void main(String[] args) {
-        TestStore store = SqliteJournalTest.of(Path.of(args[0]));
+        TestStore store = SqliteJournalTest.storeAt(Path.of(args[0]));
         ActorSystem system = ActorSystem.create("crash", ConfigFactory.load(store.config("")));
         JournalClient journal = new JournalClient(system);
         for (String id : List.of(args).subList(1, args.length)) {
-            Thread thread = new Thread(() -> writeForEver(journal, id), id);
+            Thread thread = new Thread(() -> writeForever(journal, id), id);
             thread.start();
         }
     }
 
-    private static void writeForEver(JournalClient journal, String id) {
+    private static void writeForever(JournalClient journal, String id) {
         long last = journal.replay(id).highest();
         while (true) {
             long first = last + 1;

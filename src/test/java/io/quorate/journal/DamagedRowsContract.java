@@ -37,7 +37,7 @@ abstract class DamagedRowsContract {
         }
     }
 
-    private String fiveEvents() {
+    private String writeFiveEvents() {
         String id = "five-" + UUID.randomUUID();
         assertThat(journal.write(id, 1, "a-1", "a-2", "a-3", "a-4", "a-5")).hasSize(5);
         return id;
@@ -45,7 +45,7 @@ abstract class DamagedRowsContract {
 
     @Test
     void reportsACorruptEventWithItsSequenceNumber() {
-        String id = fiveEvents();
+        String id = writeFiveEvents();
         store.sql(
                 "UPDATE journal_event SET payload = 'X-3' WHERE sequence_nr = 3 AND " + TestStore.streamCondition(id));
         JournalClient.Replay replay = journal.replay(id);
@@ -54,7 +54,7 @@ abstract class DamagedRowsContract {
 
     @Test
     void reportsAnEventWithAChangedSequenceNumber() {
-        String id = fiveEvents();
+        String id = writeFiveEvents();
         store.sql(
                 "UPDATE journal_event SET sequence_nr = 6 WHERE sequence_nr = 2 AND " + TestStore.streamCondition(id));
         store.sql("UPDATE journal_stream SET highest_nr = 6 WHERE persistence_id = '" + id + "'");
@@ -63,35 +63,35 @@ abstract class DamagedRowsContract {
 
     @Test
     void reportsAMissingEventInTheMiddle() {
-        String id = fiveEvents();
+        String id = writeFiveEvents();
         store.sql("DELETE FROM journal_event WHERE sequence_nr = 3 AND " + TestStore.streamCondition(id));
         assertThat(journal.replay(id).failure()).contains("damaged", id, "sequence number 4", "number 3, is missing");
     }
 
     @Test
     void reportsAMissingEventAtTheStart() {
-        String id = fiveEvents();
+        String id = writeFiveEvents();
         store.sql("DELETE FROM journal_event WHERE sequence_nr = 1 AND " + TestStore.streamCondition(id));
         assertThat(journal.replay(id).failure()).contains("damaged", id, "number 1, is missing");
     }
 
     @Test
     void reportsAMissingEventAtTheEnd() {
-        String id = fiveEvents();
+        String id = writeFiveEvents();
         store.sql("DELETE FROM journal_event WHERE sequence_nr = 5 AND " + TestStore.streamCondition(id));
         assertThat(journal.replay(id).failure()).contains("damaged", id, "sequence number 5", "is missing");
     }
 
     @Test
     void reportsAHighestNumberThatWasSetBack() {
-        String id = fiveEvents();
+        String id = writeFiveEvents();
         store.sql("UPDATE journal_stream SET highest_nr = 4 WHERE persistence_id = '" + id + "'");
         assertThat(journal.replay(id).failure()).contains("damaged", id);
     }
 
     @Test
     void namesTheSerializerThatIsMissing() {
-        String id = fiveEvents();
+        String id = writeFiveEvents();
         EventRow row = new EventRow(
                 id, 6, 1, "w", "", new Encoded(987_654, "gone", new byte[] {1}), java.util.Optional.empty());
         store.sql(

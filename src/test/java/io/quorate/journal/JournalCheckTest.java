@@ -24,7 +24,7 @@ class JournalCheckTest {
 
     @BeforeEach
     void start() {
-        system = SqliteJournalTest.of(file()).start();
+        system = SqliteJournalTest.storeAt(file()).start();
     }
 
     @AfterEach
@@ -68,7 +68,7 @@ class JournalCheckTest {
     @Test
     void anotherConnectionCanReadTheFileAfterACheck() throws IOException {
         assertThatCode(this::check).doesNotThrowAnyException();
-        assertThat(SqliteJournalTest.of(file()).query("SELECT MAX(version) FROM journal_schema_version"))
+        assertThat(SqliteJournalTest.storeAt(file()).query("SELECT MAX(version) FROM journal_schema_version"))
                 .isEqualTo("1");
     }
 }

@@ -48,7 +48,7 @@ abstract class JournalContract {
         }
     }
 
-    private String fiveEvents() {
+    private String writeFiveEvents() {
         String id = "five-" + UUID.randomUUID();
         assertThat(journal.write(id, 1, "a-1", "a-2", "a-3", "a-4", "a-5"))
                 .containsExactly("ok 1", "ok 2", "ok 3", "ok 4", "ok 5");
@@ -57,7 +57,7 @@ abstract class JournalContract {
 
     @Test
     void replaysAllEventsInOrderWithTheirWriterAndTime() {
-        String id = fiveEvents();
+        String id = writeFiveEvents();
         JournalClient.Replay replay = journal.replay(id);
         assertThat(replay.payloads()).containsExactly("a-1", "a-2", "a-3", "a-4", "a-5");
         assertThat(replay.highest()).isEqualTo(5);
@@ -70,55 +70,55 @@ abstract class JournalContract {
 
     @Test
     void replaysFromALowerBound() {
-        assertThat(journal.replay(fiveEvents(), 3, Long.MAX_VALUE, Long.MAX_VALUE)
+        assertThat(journal.replay(writeFiveEvents(), 3, Long.MAX_VALUE, Long.MAX_VALUE)
                         .payloads())
                 .containsExactly("a-3", "a-4", "a-5");
     }
 
     @Test
     void replaysUpToAnUpperBound() {
-        assertThat(journal.replay(fiveEvents(), 1, 3, Long.MAX_VALUE).payloads())
+        assertThat(journal.replay(writeFiveEvents(), 1, 3, Long.MAX_VALUE).payloads())
                 .containsExactly("a-1", "a-2", "a-3");
     }
 
     @Test
     void replaysACountOfEvents() {
-        assertThat(journal.replay(fiveEvents(), 1, Long.MAX_VALUE, 3).payloads())
+        assertThat(journal.replay(writeFiveEvents(), 1, Long.MAX_VALUE, 3).payloads())
                 .containsExactly("a-1", "a-2", "a-3");
     }
 
     @Test
     void replaysBetweenBounds() {
-        assertThat(journal.replay(fiveEvents(), 2, 4, Long.MAX_VALUE).payloads())
+        assertThat(journal.replay(writeFiveEvents(), 2, 4, Long.MAX_VALUE).payloads())
                 .containsExactly("a-2", "a-3", "a-4");
     }
 
     @Test
     void replaysACountBetweenBounds() {
-        assertThat(journal.replay(fiveEvents(), 2, 5, 2).payloads()).containsExactly("a-2", "a-3");
+        assertThat(journal.replay(writeFiveEvents(), 2, 5, 2).payloads()).containsExactly("a-2", "a-3");
     }
 
     @Test
     void replaysASingleEventGivenByBounds() {
-        assertThat(journal.replay(fiveEvents(), 2, 2, Long.MAX_VALUE).payloads())
+        assertThat(journal.replay(writeFiveEvents(), 2, 2, Long.MAX_VALUE).payloads())
                 .containsExactly("a-2");
     }
 
     @Test
     void replaysASingleEventGivenByCount() {
-        assertThat(journal.replay(fiveEvents(), 2, 4, 1).payloads()).containsExactly("a-2");
+        assertThat(journal.replay(writeFiveEvents(), 2, 4, 1).payloads()).containsExactly("a-2");
     }
 
     @Test
     void replaysNothingForACountOfZero() {
-        JournalClient.Replay replay = journal.replay(fiveEvents(), 2, 4, 0);
+        JournalClient.Replay replay = journal.replay(writeFiveEvents(), 2, 4, 0);
         assertThat(replay.payloads()).isEmpty();
         assertThat(replay.failure()).isEmpty();
     }
 
     @Test
     void replaysNothingWhenTheLowerBoundIsAboveTheUpper() {
-        JournalClient.Replay replay = journal.replay(fiveEvents(), 3, 2, Long.MAX_VALUE);
+        JournalClient.Replay replay = journal.replay(writeFiveEvents(), 3, 2, Long.MAX_VALUE);
         assertThat(replay.payloads()).isEmpty();
         assertThat(replay.failure()).isEmpty();
     }
@@ -132,7 +132,7 @@ abstract class JournalContract {
 
     @Test
     void leavesDeletedEventsOutAndKeepsTheHighestNumber() {
-        String id = fiveEvents();
+        String id = writeFiveEvents();
         journal.deleteTo(id, 3);
         assertThat(journal.replay(id).payloads()).containsExactly("a-4", "a-5");
         assertThat(journal.replay(id).highest()).isEqualTo(5);
@@ -142,14 +142,14 @@ abstract class JournalContract {
 
     @Test
     void keepsTheHighestNumberAfterEverythingIsDeletedAndAfterARestart() throws Exception {
-        TestStore own = newStore();
-        ActorSystem first = own.start();
+        TestStore separateStore = newStore();
+        ActorSystem first = separateStore.start();
         JournalClient before = new JournalClient(first);
         before.write("all", 1, "a", "b", "c");
         before.deleteTo("all", Long.MAX_VALUE);
         assertThat(before.replay("all").highest()).isEqualTo(3);
         TestKit.shutdownActorSystem(first);
-        ActorSystem second = own.start();
+        ActorSystem second = separateStore.start();
         JournalClient after = new JournalClient(second);
         assertThat(after.replay("all").payloads()).isEmpty();
         assertThat(after.replay("all").highest()).isEqualTo(3);
@@ -160,7 +160,7 @@ abstract class JournalContract {
 
     @Test
     void doesNotBringDeletedEventsBackWhenDeletingFewerLater() {
-        String id = fiveEvents();
+        String id = writeFiveEvents();
         journal.deleteTo(id, 4);
         journal.deleteTo(id, 2);
         assertThat(journal.replay(id).payloads()).containsExactly("a-5");
@@ -186,7 +186,7 @@ abstract class JournalContract {
     }
 
     @Test
-    void keepsPersistenceIdsApartHoweverSimilar() {
+    void distinguishesSimilarPersistenceIds() {
         String base = UUID.randomUUID().toString();
         List<String> ids = List.of(
                 base,
@@ -247,7 +247,7 @@ abstract class JournalContract {
 
     @Test
     void refusesADuplicateSequenceNumber() {
-        String id = fiveEvents();
+        String id = writeFiveEvents();
         assertThat(journal.write(id, 5, "again").get(0))
                 .startsWith("failed 5: ")
                 .contains("refuses sequence number 5", id, "second writer");
@@ -256,7 +256,7 @@ abstract class JournalContract {
 
     @Test
     void refusesASequenceNumberThatLeavesAGap() {
-        String id = fiveEvents();
+        String id = writeFiveEvents();
         assertThat(journal.write(id, 7, "too far").get(0))
                 .startsWith("failed 7: ")
                 .contains("refuses sequence number 7", id, "highest number known is 5");
@@ -266,7 +266,7 @@ abstract class JournalContract {
     @Test
     void aRefusedWriterDoesNotAffectOthersInTheSameTransaction() {
         String good = "good-" + UUID.randomUUID();
-        String bad = fiveEvents();
+        String bad = writeFiveEvents();
         List<TestKit> probes = new ArrayList<>();
         for (int nr = 1; nr <= 50; nr++) {
             probes.add(journal.send(List.of(atomic(event(good, nr, "g-" + nr)))));
@@ -345,31 +345,32 @@ abstract class JournalContract {
 
     @Test
     void refusesANewerSchemaVersion() throws Exception {
-        TestStore own = newStore();
-        TestKit.shutdownActorSystem(usedOnce(own));
-        own.sql("INSERT INTO journal_schema_version (version, created_at) VALUES (99, 0)");
-        ActorSystem late = own.start();
-        assertThat(new JournalClient(late).replay("any").failure()).contains("table version 99", "newer program");
-        TestKit.shutdownActorSystem(late);
+        TestStore separateStore = newStore();
+        TestKit.shutdownActorSystem(startAndWriteOneEvent(separateStore));
+        separateStore.sql("INSERT INTO journal_schema_version (version, created_at) VALUES (99, 0)");
+        ActorSystem restartedSystem = separateStore.start();
+        assertThat(new JournalClient(restartedSystem).replay("any").failure())
+                .contains("table version 99", "newer program");
+        TestKit.shutdownActorSystem(restartedSystem);
     }
 
-    private static ActorSystem usedOnce(TestStore store) {
-        ActorSystem once = store.start();
-        assertThat(new JournalClient(once).write("once", 1, "a")).containsExactly("ok 1");
-        return once;
+    private static ActorSystem startAndWriteOneEvent(TestStore store) {
+        ActorSystem system = store.start();
+        assertThat(new JournalClient(system).write("once", 1, "a")).containsExactly("ok 1");
+        return system;
     }
 
     @Test
     void severalJournalsInOneActorSystemDoNotMix() throws Exception {
         TestStore other = newStore();
-        ActorSystem both = other.start(
+        ActorSystem sharedSystem = other.start(
                 "second = ${quorate.journal}\nsecond.store {\n" + newStore().settings() + "\n}");
-        JournalClient one = new JournalClient(both, "quorate.journal");
-        JournalClient two = new JournalClient(both, "second");
+        JournalClient one = new JournalClient(sharedSystem, "quorate.journal");
+        JournalClient two = new JournalClient(sharedSystem, "second");
         assertThat(one.write("same", 1, "in the first")).containsExactly("ok 1");
         assertThat(two.write("same", 1, "in the second")).containsExactly("ok 1");
         assertThat(one.replay("same").payloads()).containsExactly("in the first");
         assertThat(two.replay("same").payloads()).containsExactly("in the second");
-        TestKit.shutdownActorSystem(both);
+        TestKit.shutdownActorSystem(sharedSystem);
     }
 }

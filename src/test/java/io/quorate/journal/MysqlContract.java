@@ -136,12 +136,12 @@ abstract class MysqlContract {
     @Test
     void aFormerWriterThatLostItsLockIsFencedOff() {
         TestStore store = newSchema();
-        ActorSystem former = store.start("quorate.journal.store.mysql.renew-interval = 1h");
-        JournalClient formerJournal = new JournalClient(former);
+        ActorSystem formerSystem = store.start("quorate.journal.store.mysql.renew-interval = 1h");
+        JournalClient formerJournal = new JournalClient(formerSystem);
         assertThat(formerJournal.write("p", 1, "a")).containsExactly("ok 1");
         killConnections();
-        ActorSystem next = store.start();
-        JournalClient nextJournal = new JournalClient(next);
+        ActorSystem nextSystem = store.start();
+        JournalClient nextJournal = new JournalClient(nextSystem);
         assertThat(nextJournal.write("p", 2, "of the next")).containsExactly("ok 2");
         // The first write may fail on the dead connection. Later writes fail on the epoch.
         formerJournal.write("p", 2, "too late");
@@ -150,8 +150,8 @@ abstract class MysqlContract {
                 .contains("taken over by");
         assertThat(formerJournal.replay("p").failure()).contains("taken over by");
         assertThat(nextJournal.replay("p").payloads()).containsExactly("a", "of the next");
-        TestKit.shutdownActorSystem(former);
-        TestKit.shutdownActorSystem(next);
+        TestKit.shutdownActorSystem(formerSystem);
+        TestKit.shutdownActorSystem(nextSystem);
     }
 
     @Test
@@ -226,19 +226,19 @@ abstract class MysqlContract {
         ActorSystem system = store.start();
         JournalClient journal = new JournalClient(system);
         journal.write("p", 1, "a");
-        try (Connection old = store.connect().open();
-                var statement = old.createStatement()) {
-            old.setAutoCommit(false);
+        try (Connection openTransaction = store.connect().open();
+                var statement = openTransaction.createStatement()) {
+            openTransaction.setAutoCommit(false);
             statement.executeUpdate("UPDATE journal_stream SET highest_nr = highest_nr");
             assertThat(journal.replay("p").failure()).contains("MySQL schema");
-            old.rollback();
+            openTransaction.rollback();
         }
         assertThat(journal.replay("p").payloads()).containsExactly("a");
         TestKit.shutdownActorSystem(system);
     }
 
     @Test
-    void aServerThatMayLoseCommitsIsRefusedUnlessThatIsAccepted() {
+    void aServerThatMayLoseCommitsIsRefusedUnlessUnsafeDurabilityIsAllowed() {
         TestStore store = newSchema();
         server.execute("SET GLOBAL innodb_flush_log_at_trx_commit = 2");
         try {

@@ -94,7 +94,7 @@ abstract class SnapshotStoreContract {
     }
 
     @Test
-    void findsTheMostRecentWithItsStateAndTime() {
+    void findsTheNewestSnapshotWithItsStateAndTimestamp() {
         FiveSnapshots fiveSnapshots = saveFiveWithTimes();
         SelectedSnapshot found = snapshots.load(fiveSnapshots.id(), LATEST).orElseThrow();
         assertThat(found.snapshot()).isEqualTo("s-5");
@@ -104,12 +104,12 @@ abstract class SnapshotStoreContract {
     }
 
     @Test
-    void findsTheMostRecentUpToANumber() {
+    void findsTheNewestSnapshotUpToASequenceNumber() {
         assertThat(snapshots.newest(saveFive(), criteria(13, Long.MAX_VALUE))).isEqualTo(13);
     }
 
     @Test
-    void findsTheMostRecentUpToANumberAndATime() {
+    void findsTheNewestSnapshotUpToASequenceNumberAndATimestamp() {
         FiveSnapshots fiveSnapshots = saveFiveWithTimes();
         assertThat(snapshots.newest(fiveSnapshots.id(), criteria(13, fiveSnapshots.time(12))))
                 .isEqualTo(12);
@@ -213,7 +213,7 @@ abstract class SnapshotStoreContract {
     }
 
     @Test
-    void failsTheLoadWhenTheNewestIsDamaged() {
+    void failsTheLoadWhenTheNewestSnapshotIsDamaged() {
         String id = saveFive();
         store.sql("UPDATE journal_snapshot_chunk SET bytes = 'X-5' WHERE snapshot_id = (SELECT MAX(id) FROM"
                 + " journal_snapshot WHERE " + TestStore.streamCondition(id) + ")");
@@ -233,15 +233,15 @@ abstract class SnapshotStoreContract {
 
     @Test
     void deletesAnUnfinishedSnapshotAtTheNextStart() throws Exception {
-        TestStore own = newStore();
-        ActorSystem first = own.start();
+        TestStore separateStore = newStore();
+        ActorSystem first = separateStore.start();
         new SnapshotClient(first).save(SnapshotMetadata.apply("p", 1, 1), "whole");
         TestKit.shutdownActorSystem(first);
-        own.sql("INSERT INTO journal_snapshot_chunk (snapshot_id, no, bytes) VALUES (77, 0, 'half')");
-        ActorSystem second = own.start();
+        separateStore.sql("INSERT INTO journal_snapshot_chunk (snapshot_id, no, bytes) VALUES (77, 0, 'half')");
+        ActorSystem second = separateStore.start();
         assertThat(new SnapshotClient(second).load("p", LATEST).orElseThrow().snapshot())
                 .isEqualTo("whole");
-        assertThat(own.query("SELECT COUNT(*) FROM journal_snapshot_chunk WHERE snapshot_id = 77"))
+        assertThat(separateStore.query("SELECT COUNT(*) FROM journal_snapshot_chunk WHERE snapshot_id = 77"))
                 .isEqualTo("0");
         TestKit.shutdownActorSystem(second);
     }

@@ -10,6 +10,6 @@ class SqliteActorRecoveryTest extends ActorRecoveryContract {
 
     @Override
     TestStore newStore() {
-        return SqliteJournalTest.in(folder);
+        return SqliteJournalTest.storeIn(folder);
     }
 }

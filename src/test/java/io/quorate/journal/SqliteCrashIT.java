@@ -47,7 +47,7 @@ class SqliteCrashIT {
         Process holder = start(file);
         try (BufferedReader lines = holder.inputReader(StandardCharsets.UTF_8)) {
             assertThat(lines.readLine()).isNotNull();
-            ActorSystem system = SqliteJournalTest.of(file).start();
+            ActorSystem system = SqliteJournalTest.storeAt(file).start();
             assertThat(new JournalClient(system).replay("one").failure())
                     .contains("in use by process " + holder.pid() + " on host ", file.toString());
             TestKit.shutdownActorSystem(system);
@@ -102,18 +102,18 @@ class SqliteCrashIT {
         return acknowledged;
     }
 
-    private static void check(Path file, Map<String, Long> acknowledged, String where) {
-        ActorSystem system = SqliteJournalTest.of(file).start();
+    private static void check(Path file, Map<String, Long> acknowledged, String description) {
+        ActorSystem system = SqliteJournalTest.storeAt(file).start();
         JournalClient journal = new JournalClient(system);
         acknowledged.forEach((id, highest) -> {
             JournalClient.Replay replay = journal.replay(id);
-            assertThat(replay.failure()).as(where).isEmpty();
-            assertThat(replay.highest()).as(where).isGreaterThanOrEqualTo(highest);
+            assertThat(replay.failure()).as(description).isEmpty();
+            assertThat(replay.highest()).as(description).isGreaterThanOrEqualTo(highest);
             assertThat(replay.highest() % CrashingWriter.EVENTS_PER_WRITE)
-                    .as("torn group, " + where)
+                    .as("torn group, " + description)
                     .isZero();
             assertThat(replay.payloads())
-                    .as(where)
+                    .as(description)
                     .isEqualTo(LongStream.rangeClosed(1, replay.highest())
                             .mapToObj(nr -> id + " " + nr)
                             .toList());

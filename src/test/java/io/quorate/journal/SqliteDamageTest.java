@@ -43,7 +43,7 @@ class SqliteDamageTest {
     @BeforeEach
     void createStore() {
         file = folder.resolve("node.db");
-        store = SqliteJournalTest.of(file);
+        store = SqliteJournalTest.storeAt(file);
     }
 
     /** Writes about 150 pages and closes the database cleanly, so that no data is left in the write-ahead log. */
@@ -103,20 +103,22 @@ class SqliteDamageTest {
     void aTruncatedFileIsReported() throws IOException {
         writeEvents();
         long size = Files.size(file);
-        for (long cut : List.of(100L, 4096L, size / 3, size / 2, size - 4096, size - 1)) {
-            byte[] whole = Files.readAllBytes(file);
-            Files.write(file, Arrays.copyOf(whole, (int) cut));
-            assertThat(replay().failure()).as("cut to %d of %d", cut, size).contains("damaged", file.toString());
-            Files.write(file, whole);
+        for (long truncatedSize : List.of(100L, 4096L, size / 3, size / 2, size - 4096, size - 1)) {
+            byte[] originalBytes = Files.readAllBytes(file);
+            Files.write(file, Arrays.copyOf(originalBytes, (int) truncatedSize));
+            assertThat(replay().failure())
+                    .as("cut to %d of %d", truncatedSize, size)
+                    .contains("damaged", file.toString());
+            Files.write(file, originalBytes);
         }
         assertThat(replay().events()).hasSize(EVENTS);
     }
 
     @Test
-    void aTruncatedFileTooLargeToBeCheckedWholeIsReportedWhenRead() throws IOException {
+    void aTruncatedFileIsReportedOnReadIfTheStartupCheckIsSkipped() throws IOException {
         writeEvents();
-        byte[] whole = Files.readAllBytes(file);
-        Files.write(file, Arrays.copyOf(whole, whole.length / 2));
+        byte[] originalBytes = Files.readAllBytes(file);
+        Files.write(file, Arrays.copyOf(originalBytes, originalBytes.length / 2));
         assertThat(replay("quorate.journal.store.sqlite.quick-check-up-to = 0").failure())
                 .contains("damaged", file.toString());
     }
@@ -124,25 +126,27 @@ class SqliteDamageTest {
     @Test
     void aCorruptByteNeverReachesAReplayedEvent() throws IOException {
         writeEvents();
-        byte[] whole = Files.readAllBytes(file);
+        byte[] originalBytes = Files.readAllBytes(file);
         long seed = TestSeed.get();
         Random random = new Random(seed);
         int reported = 0;
         for (int round = 0; round < 40; round++) {
-            int position = random.nextInt(whole.length);
+            int position = random.nextInt(originalBytes.length);
             flip(position);
-            String where = "seed " + seed + ", byte " + position;
+            String description = "seed " + seed + ", byte " + position;
             List<EventRow> rows = new ArrayList<>();
             String failure = replayWithoutActors(rows);
             if (failure.isEmpty()) {
-                assertThat(rows).as(where).hasSize(EVENTS);
+                assertThat(rows).as(description).hasSize(EVENTS);
             } else {
-                assertThat(failure).as(where).contains(file.toString());
+                assertThat(failure).as(description).contains(file.toString());
                 reported++;
             }
-            rows.forEach(row ->
-                    assertThat(row.event().bytes()).as(where).hasSize(1500).containsOnly((byte) row.sequenceNr()));
-            Files.write(file, whole);
+            rows.forEach(row -> assertThat(row.event().bytes())
+                    .as(description)
+                    .hasSize(1500)
+                    .containsOnly((byte) row.sequenceNr()));
+            Files.write(file, originalBytes);
             Files.deleteIfExists(folder.resolve("node.db-wal"));
             Files.deleteIfExists(folder.resolve("node.db-shm"));
         }
@@ -180,7 +184,7 @@ class SqliteDamageTest {
     void aDirectoryThatCannotBeMadeIsReportedByName() throws IOException {
         Path blocked = folder.resolve("file");
         Files.writeString(blocked, "in the way");
-        store = SqliteJournalTest.of(blocked.resolve("node.db"));
+        store = SqliteJournalTest.storeAt(blocked.resolve("node.db"));
         assertThat(replay().failure())
                 .contains("Cannot open", blocked.resolve("node.db").toString());
     }

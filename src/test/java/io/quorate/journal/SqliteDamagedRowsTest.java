@@ -10,6 +10,6 @@ class SqliteDamagedRowsTest extends DamagedRowsContract {
 
     @Override
     TestStore newStore() {
-        return SqliteJournalTest.in(folder);
+        return SqliteJournalTest.storeIn(folder);
     }
 }

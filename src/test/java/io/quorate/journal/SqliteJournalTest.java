@@ -12,15 +12,15 @@ class SqliteJournalTest extends JournalContract {
 
     @Override
     TestStore newStore() {
-        return in(folder);
+        return storeIn(folder);
     }
 
     /** Creates a store on a new file in the folder. */
-    static TestStore in(Path folder) {
-        return of(folder.resolve(UUID.randomUUID() + ".db"));
+    static TestStore storeIn(Path folder) {
+        return storeAt(folder.resolve(UUID.randomUUID() + ".db"));
     }
 
-    static TestStore of(Path file) {
+    static TestStore storeAt(Path file) {
         return new TestStore(
                 "sqlite.file = \"" + file + "\"",
                 () -> DriverManager.getConnection("jdbc:sqlite:" + file + "?busy_timeout=5000"));

@@ -10,6 +10,6 @@ class SqliteSnapshotStoreTest extends SnapshotStoreContract {
 
     @Override
     TestStore newStore() {
-        return SqliteJournalTest.in(folder);
+        return SqliteJournalTest.storeIn(folder);
     }
 }

@@ -107,7 +107,7 @@ class WriterQueueTest {
         store.close();
     }
 
-    private void run() {
+    private void runQueuedTasks() {
         while (!tasks.isEmpty()) {
             tasks.remove().run();
         }
@@ -126,7 +126,7 @@ class WriterQueueTest {
             answers.add(append("b", nr, 10));
         }
         assertThat(answers).noneMatch(CompletableFuture::isDone);
-        run();
+        runQueuedTasks();
         assertThat(answers).allMatch(answer -> answer.isDone() && !answer.isCompletedExceptionally());
         assertThat(store.transactions).isEqualTo(1);
     }
@@ -138,18 +138,18 @@ class WriterQueueTest {
         for (int nr = 1; nr <= 6; nr++) {
             answers.add(append("a", nr, 800));
         }
-        run();
+        runQueuedTasks();
         assertThat(answers).allMatch(CompletableFuture::isDone);
         assertThat(store.transactions).isEqualTo(3);
     }
 
     @Test
-    void otherWorkKeepsItsPlaceBetweenAppends() {
+    void otherWorkRunsInSubmissionOrderBetweenAppends() {
         List<String> order = new ArrayList<>();
         var first = append("a", 1, 1).thenRun(() -> order.add("first"));
         var between = queue.submit(() -> order.add("between"));
         var second = append("a", 2, 1).thenRun(() -> order.add("second"));
-        run();
+        runQueuedTasks();
         assertThat(List.of(first, between, second)).allMatch(CompletableFuture::isDone);
         assertThat(order).containsExactly("first", "between", "second");
         assertThat(store.transactions).isEqualTo(2);
@@ -160,20 +160,20 @@ class WriterQueueTest {
         store.failing = true;
         var first = append("a", 1, 1);
         var second = append("b", 1, 1);
-        run();
+        runQueuedTasks();
         assertThat(first).isCompletedExceptionally();
         assertThat(second).isCompletedExceptionally();
         store.failing = false;
-        var again = append("a", 1, 1);
-        run();
-        assertThat(again).isCompletedWithValue(List.of(Optional.empty()));
+        var laterAppend = append("a", 1, 1);
+        runQueuedTasks();
+        assertThat(laterAppend).isCompletedWithValue(List.of(Optional.empty()));
     }
 
     @Test
-    void anEventThatIsTooLargeIsRejectedAlone() {
+    void onlyTheOversizedEventOfABatchIsRejected() {
         var large = append("a", 1, 1001);
         var small = append("b", 1, 1000);
-        run();
+        runQueuedTasks();
         assertThat(large.join().get(0).orElseThrow()).hasMessageContainingAll("1001 bytes", "at most 1000");
         assertThat(small).isCompletedWithValue(List.of(Optional.empty()));
     }
@@ -184,11 +184,11 @@ class WriterQueueTest {
         var first = append("a", 1, 1);
         var second = append("b", 1, 1);
         assertThat(append("c", 1, 1)).isCompletedExceptionally();
-        run();
+        runQueuedTasks();
         assertThat(List.of(first, second)).allMatch(CompletableFuture::isDone);
-        var afterwards = append("c", 1, 1);
-        run();
-        assertThat(afterwards).isCompletedWithValue(List.of(Optional.empty()));
+        var laterAppend = append("c", 1, 1);
+        runQueuedTasks();
+        assertThat(laterAppend).isCompletedWithValue(List.of(Optional.empty()));
     }
 
     @Test
@@ -197,7 +197,7 @@ class WriterQueueTest {
         var first = queue.submit(() -> order.add("first"));
         tasks.add(() -> order.add("neighbour"));
         var second = queue.submit(() -> order.add("second"));
-        run();
+        runQueuedTasks();
         assertThat(List.of(first, second)).allMatch(CompletableFuture::isDone);
         assertThat(order).containsExactly("first", "neighbour", "second");
     }
@@ -209,7 +209,7 @@ class WriterQueueTest {
         var after = append("a", 2, 1);
         assertThat(after).isCompletedExceptionally();
         assertThat(closed).isNotDone();
-        run();
+        runQueuedTasks();
         assertThat(before).isCompletedWithValue(List.of(Optional.empty()));
         assertThat(closed).isCompleted();
     }

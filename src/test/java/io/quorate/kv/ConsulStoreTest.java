@@ -57,10 +57,10 @@ class ConsulStoreTest extends StoreContract {
     void staleWriterLosesToAWriteBetweenItsReadAndItsTransaction() throws Exception {
         try (KeyValueStore oldLeader = connect();
                 KeyValueStore newLeader = connect()) {
-            oldLeader.write(of("mysql/master/orders", "db1", 5));
-            consul.beforeNextTransaction(() -> writeUnchecked(newLeader, of("mysql/master/orders", "db1", 8)));
+            oldLeader.write(publication("mysql/master/orders", "db1", 5));
+            consul.beforeNextTransaction(() -> writeUnchecked(newLeader, publication("mysql/master/orders", "db1", 8)));
 
-            assertThat(oldLeader.write(of("mysql/master/orders", "db2", 6)))
+            assertThat(oldLeader.write(publication("mysql/master/orders", "db2", 6)))
                     .isInstanceOf(WriteOutcome.Superseded.class);
         }
         assertThat(read("mysql/master/orders")).contains("db1:3306");
@@ -71,9 +71,9 @@ class ConsulStoreTest extends StoreContract {
     void staleWriterLosesARaceToCreateTheKey() throws Exception {
         try (KeyValueStore oldLeader = connect();
                 KeyValueStore newLeader = connect()) {
-            consul.beforeNextTransaction(() -> writeUnchecked(newLeader, of("mysql/master/orders", "db2", 8)));
+            consul.beforeNextTransaction(() -> writeUnchecked(newLeader, publication("mysql/master/orders", "db2", 8)));
 
-            assertThat(oldLeader.write(of("mysql/master/orders", "db1", 6)))
+            assertThat(oldLeader.write(publication("mysql/master/orders", "db1", 6)))
                     .isInstanceOf(WriteOutcome.Superseded.class);
         }
         assertThat(read("mysql/master/orders")).contains("db2:3306");
@@ -82,7 +82,7 @@ class ConsulStoreTest extends StoreContract {
     @Test
     void writesToEveryDataCenter() throws Exception {
         try (Publisher publisher = crossDataCenterPublisher()) {
-            publisher.publish(List.of(of("mysql/master/orders", "db1", 5)));
+            publisher.publish(List.of(publication("mysql/master/orders", "db1", 5)));
             assertThat(publisher.awaitWritten(Duration.ofSeconds(60))).isTrue();
         }
         assertThat(consul.value("dc1", "mysql/master/orders")).contains("db1:3306");
@@ -94,7 +94,7 @@ class ConsulStoreTest extends StoreContract {
     void aFailingDataCenterHasItsOwnBacklog() throws Exception {
         consul.failDataCenter("dc2");
         List<Publication> clusters = IntStream.rangeClosed(1, 20)
-                .mapToObj(i -> of("mysql/master/c" + i, "db1", i))
+                .mapToObj(i -> publication("mysql/master/c" + i, "db1", i))
                 .toList();
         try (Publisher publisher = crossDataCenterPublisher()) {
             publisher.publish(clusters);
@@ -122,20 +122,20 @@ class ConsulStoreTest extends StoreContract {
     }
 
     private Publisher crossDataCenterPublisher() {
-        Publisher.Listener ignoring = new Publisher.Listener() {
+        Publisher.Listener noOpListener = new Publisher.Listener() {
             @Override
             public void onWritten(String store, Publication publication, WriteOutcome writeOutcome, Duration took) {}
 
             @Override
             public void onFailed(String store, Publication publication, String reason, boolean isFirst) {}
         };
-        return Publisher.start(List.of(connect("geheim", true)), ignoring, InstantSource.system());
+        return Publisher.start(List.of(connect("geheim", true)), noOpListener, InstantSource.system());
     }
 
     @Test
     void reportsAWrongTokenWithoutRevealingIt() {
         try (KeyValueStore store = connect("verkehrt", false)) {
-            assertThatThrownBy(() -> store.write(of("mysql/master/orders", "db1", 5)))
+            assertThatThrownBy(() -> store.write(publication("mysql/master/orders", "db1", 5)))
                     .isInstanceOf(StoreException.class)
                     .hasMessageContaining("status 403")
                     .hasMessageNotContaining("verkehrt");
@@ -145,8 +145,8 @@ class ConsulStoreTest extends StoreContract {
     @Test
     void stripsALeadingSlashFromKeys() throws Exception {
         try (KeyValueStore store = connect()) {
-            store.write(of("/orders", "db1", 5));
-            assertThat(store.write(of("/orders", "db1", 5))).isEqualTo(new WriteOutcome.Unchanged());
+            store.write(publication("/orders", "db1", 5));
+            assertThat(store.write(publication("/orders", "db1", 5))).isEqualTo(new WriteOutcome.Unchanged());
         }
         assertThat(read("orders/hostname")).contains("db1");
     }

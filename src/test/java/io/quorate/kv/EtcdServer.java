@@ -2,7 +2,7 @@ package io.quorate.kv;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.quorate.cluster.Certificates.Issued;
+import io.quorate.cluster.Certificates.IssuedCertificate;
 import io.quorate.sandbox.FreePort;
 import java.io.IOException;
 import java.net.URI;
@@ -45,7 +45,7 @@ public final class EtcdServer implements AutoCloseable {
     }
 
     /** Starts a server that requires client certificates. */
-    static EtcdServer start(Path folder, Issued certificate, SSLContext client) throws IOException {
+    static EtcdServer start(Path folder, IssuedCertificate certificate, SSLContext client) throws IOException {
         return start(
                 folder,
                 "https",

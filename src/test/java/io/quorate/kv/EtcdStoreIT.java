@@ -71,12 +71,12 @@ class EtcdStoreIT extends StoreContract {
         KeyValueStore newLeader = connect();
         try (InterceptingProxy proxy = new InterceptingProxy(server.uri());
                 KeyValueStore oldLeader = connect(proxy.uri())) {
-            oldLeader.write(of("mysql/master/between", "db1", 5));
+            oldLeader.write(publication("mysql/master/between", "db1", 5));
             proxy.beforeRequest(body -> body.contains("compare"), () -> {
-                newLeader.write(of("mysql/master/between", "db1", 8));
+                newLeader.write(publication("mysql/master/between", "db1", 8));
             });
 
-            assertThat(oldLeader.write(of("mysql/master/between", "db2", 6)))
+            assertThat(oldLeader.write(publication("mysql/master/between", "db2", 6)))
                     .isInstanceOf(WriteOutcome.Superseded.class);
         }
         assertThat(read("mysql/master/between")).contains("db1:3306");
@@ -86,7 +86,7 @@ class EtcdStoreIT extends StoreContract {
     @Test
     void triesTheNextMemberWhenOneIsUnreachable() throws Exception {
         try (KeyValueStore store = connect(UNREACHABLE, server.uri())) {
-            assertThat(store.write(of("mysql/master/other", "db1", 5))).isEqualTo(new WriteOutcome.Done());
+            assertThat(store.write(publication("mysql/master/other", "db1", 5))).isEqualTo(new WriteOutcome.Done());
         }
         assertThat(read("mysql/master/other")).contains("db1:3306");
     }
@@ -94,7 +94,7 @@ class EtcdStoreIT extends StoreContract {
     @Test
     void reportsAnUnreachableServer() {
         try (KeyValueStore store = connect(UNREACHABLE)) {
-            assertThatThrownBy(() -> store.write(of("mysql/master/nobody", "db1", 5)))
+            assertThatThrownBy(() -> store.write(publication("mysql/master/nobody", "db1", 5)))
                     .isInstanceOf(StoreException.class)
                     .hasMessageContaining("127.0.0.1:1 is unreachable");
         }

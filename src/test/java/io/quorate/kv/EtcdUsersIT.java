@@ -22,17 +22,17 @@ class EtcdUsersIT {
             enableAuthentication(server);
 
             try (KeyValueStore store = connect(server, "root", "geheim")) {
-                assertThat(store.write(StoreContract.of("mysql/master/orders", "db1", 5)))
+                assertThat(store.write(StoreContract.publication("mysql/master/orders", "db1", 5)))
                         .isEqualTo(new WriteOutcome.Done());
             }
             try (KeyValueStore store = connect(server, "root", "verkehrt")) {
-                assertThatThrownBy(() -> store.write(StoreContract.of("mysql/master/orders", "db2", 6)))
+                assertThatThrownBy(() -> store.write(StoreContract.publication("mysql/master/orders", "db2", 6)))
                         .isInstanceOf(StoreException.class)
                         .hasMessageContaining("etcd authentication failed for root")
                         .hasMessageNotContaining("verkehrt");
             }
             try (KeyValueStore store = connect(server, "", "")) {
-                assertThatThrownBy(() -> store.write(StoreContract.of("mysql/master/orders", "db2", 6)))
+                assertThatThrownBy(() -> store.write(StoreContract.publication("mysql/master/orders", "db2", 6)))
                         .isInstanceOf(StoreException.class)
                         .hasMessageContaining("etcd refuses");
             }
@@ -44,14 +44,14 @@ class EtcdUsersIT {
         try (EtcdServer server = EtcdServer.startWithJwt(folder);
                 KeyValueStore store = connect(server, "root", "geheim")) {
             enableAuthentication(server);
-            store.write(StoreContract.of("mysql/master/orders", "db1", 5));
+            store.write(StoreContract.publication("mysql/master/orders", "db1", 5));
             String token = server.call(
                             "/v3/auth/authenticate", "{\"name\":\"root\",\"password\":\"geheim\"}", Optional.empty())
                     .path("token")
                     .asText();
             server.call("/v3/auth/user/add", "{\"name\":\"app\",\"password\":\"x\"}", Optional.of(token));
 
-            assertThat(store.write(StoreContract.of("mysql/master/orders", "db2", 6)))
+            assertThat(store.write(StoreContract.publication("mysql/master/orders", "db2", 6)))
                     .isEqualTo(new WriteOutcome.Done());
         }
     }

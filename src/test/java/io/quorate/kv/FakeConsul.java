@@ -69,9 +69,9 @@ public final class FakeConsul implements AutoCloseable {
             server = HttpServer.create(anyPort, 0);
         }
         server.setExecutor(threads);
-        server.createContext("/v1/kv/", exchange -> guarded(exchange, this::keys));
-        server.createContext("/v1/txn", exchange -> guarded(exchange, this::transaction));
-        server.createContext("/v1/catalog/datacenters", exchange -> guarded(exchange, this::names));
+        server.createContext("/v1/kv/", exchange -> handleIfAllowed(exchange, this::listKeys));
+        server.createContext("/v1/txn", exchange -> handleIfAllowed(exchange, this::transaction));
+        server.createContext("/v1/catalog/datacenters", exchange -> handleIfAllowed(exchange, this::listDataCenters));
         server.start();
     }
 
@@ -105,12 +105,12 @@ public final class FakeConsul implements AutoCloseable {
         void handle(HttpExchange exchange, String dataCenter) throws IOException;
     }
 
-    private void guarded(HttpExchange exchange, Handler handler) throws IOException {
+    private void handleIfAllowed(HttpExchange exchange, Handler handler) throws IOException {
         Map<String, String> query = query(exchange);
         String dataCenter =
                 query.getOrDefault("dc", dataCenters.keySet().iterator().next());
-        String given = exchange.getRequestHeaders().getFirst("X-Consul-Token");
-        if (!token.isEmpty() && !token.equals(given)) {
+        String requestToken = exchange.getRequestHeaders().getFirst("X-Consul-Token");
+        if (!token.isEmpty() && !token.equals(requestToken)) {
             answer(exchange, 403, "Permission denied");
         } else if (dataCenter.equals(failingDataCenter)) {
             answer(exchange, 500, "No path to datacenter");
@@ -119,11 +119,11 @@ public final class FakeConsul implements AutoCloseable {
         }
     }
 
-    private void names(HttpExchange exchange, String dataCenter) throws IOException {
+    private void listDataCenters(HttpExchange exchange, String dataCenter) throws IOException {
         answer(exchange, 200, JSON.writeValueAsString(dataCenters.keySet()));
     }
 
-    private void keys(HttpExchange exchange, String dataCenter) throws IOException {
+    private void listKeys(HttpExchange exchange, String dataCenter) throws IOException {
         String prefix = exchange.getRequestURI().getPath().substring("/v1/kv/".length());
         ArrayNode entries = JSON.createArrayNode();
         synchronized (this) {

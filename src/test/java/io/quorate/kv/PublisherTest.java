@@ -26,13 +26,13 @@ class PublisherTest {
         private final String name;
         private final Map<String, Publication> written = new ConcurrentHashMap<>();
         private final AtomicInteger failures = new AtomicInteger();
-        private final CountDownLatch gate;
+        private final CountDownLatch writesAllowed;
         private final BlockingQueue<Publication> startedWrites = new LinkedBlockingQueue<>();
 
-        FakeStore(String name, int failures, boolean isOpen) {
+        FakeStore(String name, int failures, boolean allowsWrites) {
             this.name = name;
             this.failures.set(failures);
-            this.gate = new CountDownLatch(isOpen ? 0 : 1);
+            this.writesAllowed = new CountDownLatch(allowsWrites ? 0 : 1);
         }
 
         @Override
@@ -44,7 +44,7 @@ class PublisherTest {
         public WriteOutcome write(Publication publication) throws StoreException {
             startedWrites.add(publication);
             try {
-                gate.await();
+                writesAllowed.await();
             } catch (InterruptedException e) {
                 throw new StoreException("interrupted", e);
             }
@@ -84,10 +84,10 @@ class PublisherTest {
     void aNewPrimaryIsWrittenBeforeABacklogOfOlderKeys() throws InterruptedException {
         FakeStore slow = new FakeStore("slow", 0, false);
         try (Publisher publisher = start(slow)) {
-            publisher.publish(List.of(of("a", 1), of("b", 2), of("c", 3)));
+            publisher.publish(List.of(publication("a", 1), publication("b", 2), publication("c", 3)));
             slow.startedWrites.take();
-            publisher.publish(List.of(of("failed-over", 4)));
-            slow.gate.countDown();
+            publisher.publish(List.of(publication("failed-over", 4)));
+            slow.writesAllowed.countDown();
 
             assertThat(slow.startedWrites.take().base()).isEqualTo("failed-over");
         }
@@ -98,7 +98,7 @@ class PublisherTest {
         FakeStore one = new FakeStore("one", 0, true);
         FakeStore two = new FakeStore("two", 0, true);
         try (Publisher publisher = start(one, two)) {
-            publisher.publish(List.of(of("a", 1), of("b", 2)));
+            publisher.publish(List.of(publication("a", 1), publication("b", 2)));
 
             assertThat(publisher.awaitWritten(TIMEOUT)).isTrue();
             assertThat(one.written).containsOnlyKeys("a", "b");
@@ -114,7 +114,7 @@ class PublisherTest {
         FakeStore down = new FakeStore("down", 2, true);
         FakeStore up = new FakeStore("up", 0, true);
         try (Publisher publisher = start(down, up)) {
-            publisher.publish(List.of(of("a", 1)));
+            publisher.publish(List.of(publication("a", 1)));
 
             assertThat(publisher.awaitWritten(TIMEOUT)).isTrue();
         }
@@ -128,12 +128,12 @@ class PublisherTest {
     void writesOnlyTheNewestRevision() throws InterruptedException {
         FakeStore slow = new FakeStore("slow", 0, false);
         try (Publisher publisher = start(slow)) {
-            publisher.publish(List.of(of("a", 1)));
+            publisher.publish(List.of(publication("a", 1)));
             assertThat(slow.startedWrites.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .isNotNull();
-            publisher.publish(List.of(of("a", 4)));
-            publisher.publish(List.of(of("a", 3)));
-            slow.gate.countDown();
+            publisher.publish(List.of(publication("a", 4)));
+            publisher.publish(List.of(publication("a", 3)));
+            slow.writesAllowed.countDown();
 
             assertThat(publisher.awaitWritten(TIMEOUT)).isTrue();
         }
@@ -144,12 +144,12 @@ class PublisherTest {
     void waitsForAHungStoreOnlyOnce() throws InterruptedException {
         FakeStore slow = new FakeStore("slow", 0, false);
         try (Publisher publisher = start(slow)) {
-            publisher.publish(List.of(of("a", 1)));
+            publisher.publish(List.of(publication("a", 1)));
             assertThat(publisher.awaitHealthyStores(Duration.ofMillis(10))).isFalse();
             assertThat(assertTimeoutPreemptively(TIMEOUT, () -> publisher.awaitHealthyStores(Duration.ofDays(1))))
                     .as("a second wait returns immediately")
                     .isFalse();
-            slow.gate.countDown();
+            slow.writesAllowed.countDown();
             assertThat(publisher.awaitWritten(TIMEOUT)).isTrue();
         }
     }
@@ -158,12 +158,12 @@ class PublisherTest {
     void droppedPublicationsAreNotWritten() throws InterruptedException {
         FakeStore slow = new FakeStore("slow", 0, false);
         try (Publisher publisher = start(slow)) {
-            publisher.publish(List.of(of("a", 1)));
+            publisher.publish(List.of(publication("a", 1)));
             assertThat(slow.startedWrites.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .isNotNull();
-            publisher.publish(List.of(of("b", 2)));
+            publisher.publish(List.of(publication("b", 2)));
             publisher.drop();
-            slow.gate.countDown();
+            slow.writesAllowed.countDown();
 
             assertThat(publisher.awaitWritten(TIMEOUT)).isTrue();
         }
@@ -174,7 +174,7 @@ class PublisherTest {
     void waitForAFailingStoreTimesOut() throws InterruptedException {
         FakeStore down = new FakeStore("down", 1_000, true);
         try (Publisher publisher = start(down)) {
-            publisher.publish(List.of(of("a", 1)));
+            publisher.publish(List.of(publication("a", 1)));
 
             assertThat(publisher.awaitWritten(Duration.ofMillis(100))).isFalse();
             assertThat(publisher.awaitHealthyStores(TIMEOUT))
@@ -189,7 +189,7 @@ class PublisherTest {
         return Publisher.start(List.of(stores), listener, InstantSource.system());
     }
 
-    private static Publication of(String base, long revision) {
+    private static Publication publication(String base, long revision) {
         return new Publication(base, new TreeMap<>(Map.of(base, "host:3306")), new Stamp("s", revision));
     }
 }

@@ -35,7 +35,7 @@ abstract class StoreContract {
     @Test
     void writesAllKeysAndTheRevision() throws Exception {
         try (KeyValueStore store = connect()) {
-            assertThat(store.write(of("mysql/master/whole", "db1", 7))).isEqualTo(new WriteOutcome.Done());
+            assertThat(store.write(publication("mysql/master/whole", "db1", 7))).isEqualTo(new WriteOutcome.Done());
         }
 
         assertThat(read("mysql/master/whole")).contains("db1:3306");
@@ -49,19 +49,21 @@ abstract class StoreContract {
     @Test
     void skipsAnUnchangedPublication() throws Exception {
         try (KeyValueStore store = connect()) {
-            store.write(of("mysql/master/again", "db1", 7));
+            store.write(publication("mysql/master/again", "db1", 7));
 
-            assertThat(store.write(of("mysql/master/again", "db1", 7))).isEqualTo(new WriteOutcome.Unchanged());
+            assertThat(store.write(publication("mysql/master/again", "db1", 7)))
+                    .isEqualTo(new WriteOutcome.Unchanged());
         }
     }
 
     @Test
     void restoresAKeyThatWasChangedExternally() throws Exception {
         try (KeyValueStore store = connect()) {
-            store.write(of("mysql/master/mended", "db1", 7));
+            store.write(publication("mysql/master/mended", "db1", 7));
             write("mysql/master/mended", "elsewhere:3306");
 
-            assertThat(store.write(of("mysql/master/mended", "db1", 7))).isEqualTo(new WriteOutcome.Done());
+            assertThat(store.write(publication("mysql/master/mended", "db1", 7)))
+                    .isEqualTo(new WriteOutcome.Done());
         }
         assertThat(read("mysql/master/mended")).contains("db1:3306");
     }
@@ -70,7 +72,7 @@ abstract class StoreContract {
     void overwritesAKeyWithoutARevision() throws Exception {
         write("mysql/master/old", "db0:3306");
         try (KeyValueStore store = connect()) {
-            assertThat(store.write(of("mysql/master/old", "db1", 1))).isEqualTo(new WriteOutcome.Done());
+            assertThat(store.write(publication("mysql/master/old", "db1", 1))).isEqualTo(new WriteOutcome.Done());
         }
         assertThat(read("mysql/master/old")).contains("db1:3306");
     }
@@ -78,13 +80,13 @@ abstract class StoreContract {
     @Test
     void newerPublicationReplacesAllKeys() throws Exception {
         try (KeyValueStore store = connect()) {
-            store.write(of("mysql/master/newer", "db1", 7));
-            SortedMap<String, String> fewer = new TreeMap<>(Map.of(
+            store.write(publication("mysql/master/newer", "db1", 7));
+            SortedMap<String, String> fewerKeys = new TreeMap<>(Map.of(
                     "mysql/master/newer", "db2:3306",
                     "mysql/master/newer/hostname", "db2",
                     "mysql/master/newer/port", "3306"));
 
-            assertThat(store.write(new Publication("mysql/master/newer", fewer, new Stamp(SERIES, 9))))
+            assertThat(store.write(new Publication("mysql/master/newer", fewerKeys, new Stamp(SERIES, 9))))
                     .isEqualTo(new WriteOutcome.Done());
         }
         assertThat(read("mysql/master/newer")).contains("db2:3306");
@@ -98,10 +100,10 @@ abstract class StoreContract {
     void lateWriteByAnOldLeaderIsSuperseded() throws Exception {
         try (KeyValueStore oldLeader = connect();
                 KeyValueStore newLeader = connect()) {
-            oldLeader.write(of("mysql/master/late", "db1", 5));
-            newLeader.write(of("mysql/master/late", "db2", 8));
+            oldLeader.write(publication("mysql/master/late", "db1", 5));
+            newLeader.write(publication("mysql/master/late", "db2", 8));
 
-            assertThat(oldLeader.write(of("mysql/master/late", "db3", 6)))
+            assertThat(oldLeader.write(publication("mysql/master/late", "db3", 6)))
                     .isEqualTo(new WriteOutcome.Superseded(new Stamp(SERIES, 8)));
         }
         assertThat(read("mysql/master/late")).contains("db2:3306");
@@ -111,10 +113,11 @@ abstract class StoreContract {
     @Test
     void newerRevisionOfTheSamePrimarySupersedesOlderWrites() throws Exception {
         try (KeyValueStore store = connect()) {
-            store.write(of("mysql/master/same", "db1", 5));
+            store.write(publication("mysql/master/same", "db1", 5));
 
-            assertThat(store.write(of("mysql/master/same", "db1", 8))).isEqualTo(new WriteOutcome.Done());
-            assertThat(store.write(of("mysql/master/same", "db2", 6))).isInstanceOf(WriteOutcome.Superseded.class);
+            assertThat(store.write(publication("mysql/master/same", "db1", 8))).isEqualTo(new WriteOutcome.Done());
+            assertThat(store.write(publication("mysql/master/same", "db2", 6)))
+                    .isInstanceOf(WriteOutcome.Superseded.class);
         }
         assertThat(read("mysql/master/same")).contains("db1:3306");
     }
@@ -122,7 +125,7 @@ abstract class StoreContract {
     @Test
     void newSeriesOverwritesAHigherRevisionOfTheOldSeries() throws Exception {
         try (KeyValueStore store = connect()) {
-            store.write(of("mysql/master/series", "db1", 500));
+            store.write(publication("mysql/master/series", "db1", 500));
             Publication newSeries = new Publication(
                     "mysql/master/series", pairs("mysql/master/series", "db2"), new Stamp("ffff0000", 1));
 
@@ -134,10 +137,10 @@ abstract class StoreContract {
     @Test
     void clustersWithACommonNamePrefixAreIndependent() throws Exception {
         try (KeyValueStore store = connect()) {
-            store.write(of("mysql/master/alike", "db1", 5));
-            store.write(of("mysql/master/alike2", "db9", 6));
+            store.write(publication("mysql/master/alike", "db1", 5));
+            store.write(publication("mysql/master/alike2", "db9", 6));
 
-            assertThat(store.write(of("mysql/master/alike", "db2", 7))).isEqualTo(new WriteOutcome.Done());
+            assertThat(store.write(publication("mysql/master/alike", "db2", 7))).isEqualTo(new WriteOutcome.Done());
         }
         assertThat(read("mysql/master/alike2")).contains("db9:3306");
         assertThat(read("mysql/master/alike2/ipv4")).contains("10.0.0.1");
@@ -146,7 +149,7 @@ abstract class StoreContract {
     @Test
     void keysMayContainSpacesAndColons() throws Exception {
         try (KeyValueStore store = connect()) {
-            store.write(of("mysql/master/db host.example.com:3306", "db1", 5));
+            store.write(publication("mysql/master/db host.example.com:3306", "db1", 5));
         }
         assertThat(read("mysql/master/db host.example.com:3306")).contains("db1:3306");
     }
@@ -167,7 +170,7 @@ abstract class StoreContract {
                 for (int i = 0; i < WRITERS; i++) {
                     KeyValueStore store = stores.get(i);
                     // Only two primaries, so that values recur and comparing values alone would not detect a conflict.
-                    Publication publication = of(base, i % 2 == 0 ? "db1" : "db2", i + 1);
+                    Publication publication = publication(base, i % 2 == 0 ? "db1" : "db2", i + 1);
                     writes.add(() -> store.write(publication));
                 }
                 Collections.shuffle(writes, random);
@@ -184,7 +187,7 @@ abstract class StoreContract {
         }
     }
 
-    static Publication of(String base, String host, long revision) {
+    static Publication publication(String base, String host, long revision) {
         return new Publication(base, pairs(base, host), new Stamp(SERIES, revision));
     }
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.client.ClientTls;
 import io.quorate.cluster.Certificates;
-import io.quorate.cluster.Certificates.Issued;
+import io.quorate.cluster.Certificates.IssuedCertificate;
 import io.quorate.config.ConfigEnvironment;
 import io.quorate.config.Configuration;
 import io.quorate.config.ConfigurationLoader;
@@ -30,19 +30,19 @@ class StoresWithTlsIT {
     private Path folder;
 
     @SuppressWarnings("NullAway.Init") // set before each test
-    private Issued server;
+    private IssuedCertificate server;
 
     @BeforeEach
     void makeCertificates() throws IOException, InterruptedException {
         Certificates certificates = new Certificates(folder);
         certificates.createAuthority("ours");
         certificates.createAuthority("theirs");
-        server = certificates.certificate("ours", "server", "IP:127.0.0.1");
+        server = certificates.issue("ours", "server", "IP:127.0.0.1");
     }
 
     @Test
     void verifiesTheConsulCertificateUnlessSkipVerifyIsSet() throws Exception {
-        try (FakeConsul consul = new FakeConsul("", Optional.of(identity(server)), "dc1")) {
+        try (FakeConsul consul = new FakeConsul("", Optional.of(sslContext(server)), "dc1")) {
             Map<String, Object> settings =
                     Map.of("ConsulAddress", consul.uri().getAuthority(), "ConsulScheme", "https");
 
@@ -61,8 +61,8 @@ class StoresWithTlsIT {
 
     @Test
     void presentsAClientCertificateToEtcd() throws Exception {
-        Issued client = new Certificates(folder).certificate("ours", "client", "IP:127.0.0.1");
-        try (EtcdServer etcd = EtcdServer.start(folder, server, identity(client))) {
+        IssuedCertificate client = new Certificates(folder).issue("ours", "client", "IP:127.0.0.1");
+        try (EtcdServer etcd = EtcdServer.start(folder, server, sslContext(client))) {
             Map<String, Object> settings = Map.of(
                     "EtcdAddress",
                     etcd.uri().toString(),
@@ -97,14 +97,18 @@ class StoresWithTlsIT {
         }
     }
 
-    private static SSLContext identity(Issued issued) {
+    private static SSLContext sslContext(IssuedCertificate issuedCertificate) {
         return ClientTls.context(
-                Optional.of(issued.authority()), "", Optional.of(issued.chain()), Optional.of(issued.key()));
+                Optional.of(issuedCertificate.authority()),
+                "",
+                Optional.of(issuedCertificate.chain()),
+                Optional.of(issuedCertificate.key()));
     }
 
-    private WriteOutcome write(Map<String, Object> settings, Map<String, Object> more, long revision) throws Exception {
+    private WriteOutcome write(Map<String, Object> settings, Map<String, Object> extraSettings, long revision)
+            throws Exception {
         Map<String, Object> all = new HashMap<>(settings);
-        all.putAll(more);
+        all.putAll(extraSettings);
         all.put("BackendDB", "sqlite");
         all.put("SQLite3DataFile", folder.resolve("q.db").toString());
         Path file = folder.resolve("q.conf.json");
@@ -114,7 +118,7 @@ class StoresWithTlsIT {
                 .configuration()
                 .orElseThrow();
         try (KeyValueStore store = ToKeyValueStores.stores(configuration).get(0)) {
-            return store.write(StoreContract.of("mysql/master/orders", "db1", revision));
+            return store.write(StoreContract.publication("mysql/master/orders", "db1", revision));
         }
     }
 }

@@ -68,7 +68,7 @@ class ZooKeeperStoreIT extends StoreContract {
     @Test
     void reportsAnUnreachableServer() {
         try (KeyValueStore store = new ZooKeeperStore("127.0.0.1:1")) {
-            assertThatThrownBy(() -> store.write(of("mysql/master/away", "db1", 5)))
+            assertThatThrownBy(() -> store.write(publication("mysql/master/away", "db1", 5)))
                     .isInstanceOf(StoreException.class)
                     .hasMessageContaining("mysql/master/away cannot be written");
         }
@@ -86,7 +86,7 @@ class ZooKeeperStoreIT extends StoreContract {
                 awaitWrite(store, 2);
                 balancer.cut();
                 for (int attempt = 0; attempt < 2; attempt++) {
-                    assertThatThrownBy(() -> store.write(of("mysql/master/balanced", "db1", 3)))
+                    assertThatThrownBy(() -> store.write(publication("mysql/master/balanced", "db1", 3)))
                             .isInstanceOf(StoreException.class);
                 }
                 balancer.restore();
@@ -112,13 +112,13 @@ class ZooKeeperStoreIT extends StoreContract {
         return Awaitility.await()
                 .atMost(Duration.ofMinutes(1))
                 .ignoreException(StoreException.class)
-                .until(() -> store.write(of("mysql/master/balanced", "db1", revision)), writeOutcome -> true);
+                .until(() -> store.write(publication("mysql/master/balanced", "db1", revision)), writeOutcome -> true);
     }
 
     @Test
     void doesNotDoubleALeadingSlash() throws Exception {
         try (KeyValueStore store = connect()) {
-            store.write(of("/slash", "db1", 5));
+            store.write(publication("/slash", "db1", 5));
         }
         assertThat(read("slash")).contains("db1:3306");
     }

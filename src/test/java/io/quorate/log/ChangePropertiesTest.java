@@ -31,13 +31,13 @@ class ChangePropertiesTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
-    void aNodeThatRestartsFromSnapshotsAgreesWithOneThatKeepsRunning(long seed) throws IOException {
+    void restoringFromSnapshotsGivesTheSameStateAsRunningWithoutARestart(long seed) throws IOException {
         RandomChanges changes = new RandomChanges(seed);
         Set<Class<?>> accepted = new HashSet<>();
         ReplicatedState running = ReplicatedState.EMPTY;
         ReplicatedState restarted = ReplicatedState.EMPTY;
         for (int round = 0; round < 25; round++) {
-            for (Change change : changes.round()) {
+            for (Change change : changes.oneOfEachKind()) {
                 Optional<ValidatedChange> valid = validated(change, running);
                 if (valid.isPresent()) {
                     accepted.add(change.getClass());

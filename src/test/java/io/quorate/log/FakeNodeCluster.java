@@ -23,15 +23,15 @@ public final class FakeNodeCluster implements NodeCluster {
     private boolean isRaft = true;
     private boolean isHealthy = true;
     private Optional<RuntimeException> failure = Optional.empty();
-    private Optional<String> removed = Optional.empty();
+    private Optional<String> removalMessage = Optional.empty();
 
     /** Node n1 at 10.0.0.1:10008, with peers n2 and n3. Node n3 is unreachable, and there is no leader yet. */
     public static FakeNodeCluster ofThree() {
-        FakeNodeCluster group = new FakeNodeCluster("n1");
-        group.put("n1", "10.0.0.1:10008", "http://10.0.0.1:3000", true);
-        group.put("n2", "10.0.0.2:10008", "http://10.0.0.2:3000", true);
-        group.put("n3", "10.0.0.3:10008", "http://10.0.0.3:3000", false);
-        return group;
+        FakeNodeCluster cluster = new FakeNodeCluster("n1");
+        cluster.put("n1", "10.0.0.1:10008", "http://10.0.0.1:3000", true);
+        cluster.put("n2", "10.0.0.2:10008", "http://10.0.0.2:3000", true);
+        cluster.put("n3", "10.0.0.3:10008", "http://10.0.0.3:3000", false);
+        return cluster;
     }
 
     private FakeNodeCluster(String self) {
@@ -81,7 +81,7 @@ public final class FakeNodeCluster implements NodeCluster {
 
     /** Marks this node as removed from the cluster, with the given message. */
     public synchronized void remove(Optional<String> message) {
-        removed = message;
+        removalMessage = message;
     }
 
     /** This node keeps the leader role, but no longer holds a lease. */
@@ -89,8 +89,8 @@ public final class FakeNodeCluster implements NodeCluster {
         leadsNow = false;
     }
 
-    public synchronized void failWith(RuntimeException why) {
-        failure = Optional.of(why);
+    public synchronized void failWith(RuntimeException exception) {
+        failure = Optional.of(exception);
     }
 
     @Override
@@ -117,7 +117,7 @@ public final class FakeNodeCluster implements NodeCluster {
                 1,
                 Optional.of(new NodeClusterStatus.Disk(
                         Optional.of(Duration.ofMillis(2)), 3, Optional.of(Duration.ofMillis(730)))),
-                removed);
+                removalMessage);
     }
 
     @Override
@@ -160,12 +160,12 @@ public final class FakeNodeCluster implements NodeCluster {
         return recordCall("snapshot", 41L);
     }
 
-    private CompletionStage<Void> recordVoidCall(String what) {
-        return recordCall(what, "").thenCompose(done -> CompletableFuture.completedFuture(null));
+    private CompletionStage<Void> recordVoidCall(String description) {
+        return recordCall(description, "").thenCompose(done -> CompletableFuture.completedFuture(null));
     }
 
-    private synchronized <T> CompletionStage<T> recordCall(String what, T answer) {
-        calls.add(what);
+    private synchronized <T> CompletionStage<T> recordCall(String description, T answer) {
+        calls.add(description);
         return failure.<CompletionStage<T>>map(CompletableFuture::failedFuture)
                 .orElseGet(() -> CompletableFuture.completedFuture(answer));
     }

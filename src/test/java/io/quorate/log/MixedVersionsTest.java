@@ -38,9 +38,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** The formats and quotas that the members advertise limit which changes may be proposed. */
 class MixedVersionsTest {
 
-    private static final Change OLD = new RecoveryChange.SetRecoveriesDisabled(true);
+    private static final Change FORMAT_1_CHANGE = new RecoveryChange.SetRecoveriesDisabled(true);
 
-    private static final Change NEW = new HousekeepingChange.TrimHistory(History.AUDITS, Instant.EPOCH, Instant.EPOCH);
+    private static final Change FORMAT_2_CHANGE =
+            new HousekeepingChange.TrimHistory(History.AUDITS, Instant.EPOCH, Instant.EPOCH);
 
     @TempDir
     private Path folder;
@@ -66,15 +67,15 @@ class MixedVersionsTest {
                 }),
                 AkkaSettings.SYSTEM,
                 config);
-        CompletableFuture<Void> leads = new CompletableFuture<>();
-        log.onLeadership(now -> {
-            if (now.isLeader()) {
-                leads.complete(null);
+        CompletableFuture<Void> elected = new CompletableFuture<>();
+        log.onLeadership(leadership -> {
+            if (leadership.isLeader()) {
+                elected.complete(null);
             }
         });
         await(log.ready());
         if (!log.leadership().isLeader()) {
-            await(leads);
+            await(elected);
         }
     }
 
@@ -95,8 +96,8 @@ class MixedVersionsTest {
         await(log.add("old", "127.0.0.1:" + FreePort.take(), Map.of()));
 
         assertThat(log.supports(Formats.V2)).isFalse();
-        assertThat(await(log.propose(OLD))).matches(Outcome::isDone);
-        assertThatThrownBy(() -> await(log.propose(NEW))).hasCauseInstanceOf(LogUnavailable.class);
+        assertThat(await(log.propose(FORMAT_1_CHANGE))).matches(Outcome::isDone);
+        assertThatThrownBy(() -> await(log.propose(FORMAT_2_CHANGE))).hasCauseInstanceOf(LogUnavailable.class);
         assertThat(log.state().format()).isEqualTo(Formats.V1);
 
         await(log.remove("old"));
@@ -106,11 +107,11 @@ class MixedVersionsTest {
 
     @Test
     void anActivatedFormatStaysWhenAMemberIsAddedAndTheSmallestQuotaApplies() {
-        await(log.propose(OLD));
+        await(log.propose(FORMAT_1_CHANGE));
         await(log.add("new", "127.0.0.1:" + FreePort.take(), Map.of(Capabilities.QUOTA, "100")));
         Change put = new KeyValueChange.PutKeyValues(new TreeMap<>(Map.of("k", "v")));
 
-        assertThat(await(log.propose(NEW))).matches(Outcome::isDone);
+        assertThat(await(log.propose(FORMAT_2_CHANGE))).matches(Outcome::isDone);
         assertThatThrownBy(() -> await(log.proposeForClient(put, Optional.empty())))
                 .hasCauseInstanceOf(ChangeRejected.class);
         assertThat(await(log.propose(put))).matches(Outcome::isDone);

@@ -49,7 +49,7 @@ class QuotaGuardTest {
     }
 
     @Test
-    void aStoreAboveItsQuotaTakesOnlyKeyWritesThatDoNotGrowIt() {
+    void aStoreAboveItsQuotaRejectsKeyWritesThatGrowIt() {
         state = put("a", 50_000).applyTo(state).state();
 
         assertFull(put("b", 0));
@@ -83,7 +83,7 @@ class QuotaGuardTest {
     }
 
     @Test
-    void fullMetadataCanStillBeDeleted() {
+    void metadataCanBeDeletedWhenItsQuotaIsExceeded() {
         write(new FleetChange.Discover(new TreeSet<>(Set.of(DB1))));
         write(new MetadataChange.PutTag(DB1, "a", "x".repeat(3_000)));
         assertFull(new MetadataChange.PutTag(DB1, "b", "x".repeat(3_000)));

@@ -30,11 +30,11 @@ class RaftLogContractTest extends ReplicatedLogContract {
     protected ReplicatedLog start() {
         RaftNodeSettings settings = RaftNodeSettings.at("127.0.0.1", port, List.of("127.0.0.1:" + port));
         log = new RaftLog(settings);
-        Config own = AkkaSettings.of(settings);
+        Config akkaSettings = AkkaSettings.of(settings);
         String file = folder.resolve("log.db").toString();
         Config config = ConfigFactory.parseMap(Map.of(
                         "quorate.journal.store.sqlite.file", file, "quorate.snapshot-store.store.sqlite.file", file))
-                .withFallback(own)
+                .withFallback(akkaSettings)
                 .withFallback(ConfigFactory.load());
         system = ActorSystem.create(
                 Behaviors.setup(context -> {

@@ -47,7 +47,7 @@ public abstract class ReplicatedLogContract {
                 .join();
     }
 
-    public static void until(Callable<Boolean> condition) {
+    public static void waitUntil(Callable<Boolean> condition) {
         await().atMost(Duration.ofSeconds(90))
                 .pollInterval(Duration.ofMillis(20))
                 .until(condition);
@@ -56,7 +56,7 @@ public abstract class ReplicatedLogContract {
     @BeforeEach
     void open() {
         log = start();
-        until(() -> log.leadership().leader().isPresent());
+        waitUntil(() -> log.leadership().leader().isPresent());
         join(nodeCluster().readBarrier());
     }
 
@@ -66,7 +66,7 @@ public abstract class ReplicatedLogContract {
     }
 
     @Test
-    void appliesInOrderAndKeepsEverythingOverARestart() {
+    void appliesChangesInOrderAndKeepsThemAcrossARestart() {
         List<Long> revisions = new CopyOnWriteArrayList<>();
         log.onApplied(state -> revisions.add(state.keyValues().revision()));
         for (int round = 0; round < 11; round++) {
@@ -77,7 +77,7 @@ public abstract class ReplicatedLogContract {
                     .forEach(ReplicatedLogContract::join);
             assertThat(log.state().keyValues().get(key)).contains("é😀199");
         }
-        until(() -> revisions.contains(2200L));
+        waitUntil(() -> revisions.contains(2200L));
         assertThat(revisions).isSorted();
         ReplicatedState before = log.state();
         long epoch = log.leadership().epoch();
@@ -112,7 +112,7 @@ public abstract class ReplicatedLogContract {
     }
 
     @Test
-    void tellsRefusedRejectedAndUnavailableApart() {
+    void distinguishesRefusedChangesRejectedChangesAndAnUnavailableLog() {
         log.onApplied(state -> {
             throw new IllegalStateException("a faulty listener");
         });

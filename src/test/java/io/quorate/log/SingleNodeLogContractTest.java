@@ -24,7 +24,7 @@ class SingleNodeLogContractTest extends ReplicatedLogContract {
     @Override
     protected ReplicatedLog start() {
         log = new SingleNodeLog("n1", InstantSource.system());
-        Config own = ConfigFactory.parseMap(Map.of(
+        Config persistenceSettings = ConfigFactory.parseMap(Map.of(
                 "akka.persistence.journal.plugin",
                 "quorate.journal",
                 "akka.persistence.snapshot-store.plugin",
@@ -32,7 +32,7 @@ class SingleNodeLogContractTest extends ReplicatedLogContract {
         String file = folder.resolve("log.db").toString();
         Config config = ConfigFactory.parseMap(Map.of(
                         "quorate.journal.store.sqlite.file", file, "quorate.snapshot-store.store.sqlite.file", file))
-                .withFallback(own)
+                .withFallback(persistenceSettings)
                 .withFallback(ConfigFactory.load());
         system = ActorSystem.create(
                 Behaviors.setup(context -> {

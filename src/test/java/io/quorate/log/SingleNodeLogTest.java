@@ -41,7 +41,7 @@ class SingleNodeLogTest {
 
     @Test
     void leadsOnceItsJournalWasReplayed() {
-        run(log -> {
+        withStartedLog(log -> {
             assertThat(log.leadership().isLeader()).isTrue();
             assertThat(log.leadership().leader()).contains("n1");
             assertThat(log.state()).isEqualTo(ReplicatedState.EMPTY);
@@ -50,36 +50,37 @@ class SingleNodeLogTest {
 
     @Test
     void anAcknowledgedChangeSurvivesARestart() {
-        run(log -> assertThat(await(log.propose(new FleetChange.Discover(new TreeSet<>(List.of(DB1))))))
+        withStartedLog(log -> assertThat(await(log.propose(new FleetChange.Discover(new TreeSet<>(List.of(DB1))))))
                 .isEqualTo(Outcome.done()));
-        run(log -> assertThat(log.state().fleet().known()).containsExactly(DB1));
+        withStartedLog(log -> assertThat(log.state().fleet().known()).containsExactly(DB1));
     }
 
     @Test
     void aRefusedChangeLeavesTheStateUnchanged() {
-        run(log -> assertThat(await(log.propose(new MetadataChange.EndMaintenance(7))))
+        withStartedLog(log -> assertThat(await(log.propose(new MetadataChange.EndMaintenance(7))))
                 .isEqualTo(Outcome.refused("no maintenance with id 7 is active")));
-        run(log -> assertThat(log.state()).isEqualTo(ReplicatedState.EMPTY));
+        withStartedLog(log -> assertThat(log.state()).isEqualTo(ReplicatedState.EMPTY));
     }
 
     @Test
     void changesAreAppliedInTheOrderInWhichTheyWereProposed() {
-        run(log -> {
-            CompletionStage<Outcome> off = log.propose(new RecoveryChange.SetRecoveriesDisabled(true));
-            CompletionStage<Outcome> on = log.propose(new RecoveryChange.SetRecoveriesDisabled(false));
-            await(off);
-            await(on);
+        withStartedLog(log -> {
+            CompletionStage<Outcome> disableRecoveries = log.propose(new RecoveryChange.SetRecoveriesDisabled(true));
+            CompletionStage<Outcome> enableRecoveries = log.propose(new RecoveryChange.SetRecoveriesDisabled(false));
+            await(disableRecoveries);
+            await(enableRecoveries);
             assertThat(log.state().recoveries().areDisabled()).isFalse();
         });
     }
 
     @Test
-    void aRequestWithAnIdTakesEffectOnceAlsoAfterARestart() {
-        RecoveryChange.SetRecoveriesDisabled off = new RecoveryChange.SetRecoveriesDisabled(true);
-        run(log -> assertThat(await(log.propose(off, "r1"))).isEqualTo(Outcome.done()));
-        run(log -> {
+    void aRequestWithAnIdTakesEffectOnceEvenAfterARestart() {
+        RecoveryChange.SetRecoveriesDisabled disableRecoveries = new RecoveryChange.SetRecoveriesDisabled(true);
+        withStartedLog(
+                log -> assertThat(await(log.propose(disableRecoveries, "r1"))).isEqualTo(Outcome.done()));
+        withStartedLog(log -> {
             await(log.propose(new RecoveryChange.SetRecoveriesDisabled(false)));
-            assertThat(await(log.propose(off, "r1"))).isEqualTo(Outcome.done());
+            assertThat(await(log.propose(disableRecoveries, "r1"))).isEqualTo(Outcome.done());
             assertThat(log.state().recoveries().areDisabled()).isFalse();
         });
     }
@@ -87,9 +88,9 @@ class SingleNodeLogTest {
     @Test
     void aRefusedRequestGetsTheSameOutcomeAfterARestart() {
         Outcome refused = Outcome.refused("no maintenance with id 7 is active");
-        run(log -> assertThat(await(log.propose(new MetadataChange.EndMaintenance(7), "r1")))
+        withStartedLog(log -> assertThat(await(log.propose(new MetadataChange.EndMaintenance(7), "r1")))
                 .isEqualTo(refused));
-        run(log -> assertThat(await(log.propose(new MetadataChange.EndMaintenance(7), "r1")))
+        withStartedLog(log -> assertThat(await(log.propose(new MetadataChange.EndMaintenance(7), "r1")))
                 .isEqualTo(refused));
     }
 
@@ -97,7 +98,7 @@ class SingleNodeLogTest {
     @Test
     void batchedChangesGetTheSameOutcomesAsSequentialChanges() {
         Instant now = CLOCK.instant();
-        run(log -> {
+        withStartedLog(log -> {
             List<CompletionStage<Outcome>> outcomes = new ArrayList<>();
             for (int i = 0; i < 500; i++) {
                 outcomes.add(log.propose(new MetadataChange.BeginMaintenance(
@@ -111,7 +112,7 @@ class SingleNodeLogTest {
                 assertThat(await(outcomes.get(2 * i + 1)).isDone()).isTrue();
             }
         });
-        run(log -> {
+        withStartedLog(log -> {
             assertThat(log.state().notes().maintenances()).hasSize(250);
             assertThat(log.state().notes().tags().get(DB1)).containsEntry("last", "498");
         });
@@ -119,7 +120,7 @@ class SingleNodeLogTest {
 
     @Test
     void actsAsASingleNodeCluster() {
-        run(log -> {
+        withStartedLog(log -> {
             assertThat(log.nodeCluster().leadsNow()).isTrue();
             assertThat(log.nodeCluster().status().role()).isEqualTo("Leader");
             assertThat(log.nodeCluster().readBarrier()).isCompleted();
@@ -130,7 +131,7 @@ class SingleNodeLogTest {
     @Test
     void aStoppedLogRefusesProposals() {
         SingleNodeLog stopped =
-                run(log -> assertThat(log.leadership().isLeader()).isTrue());
+                withStartedLog(log -> assertThat(log.leadership().isLeader()).isTrue());
         assertThat(stopped.leadership()).isEqualTo(Leadership.NONE);
         assertThatThrownBy(() -> await(stopped.propose(new MetadataChange.EndDowntime(DB1))))
                 .isInstanceOf(CompletionException.class)
@@ -140,12 +141,12 @@ class SingleNodeLogTest {
     /** JSON input can contain an unpaired surrogate, such as {@code "\\ud800"}. */
     @Test
     void anUnpairedSurrogateDoesNotBreakTheLog() {
-        run(log -> {
+        withStartedLog(log -> {
             await(log.propose(new MetadataChange.PutTag(DB1, "half", "\ud800")));
             await(log.propose(new KeyValueChange.PutKeyValues(new TreeMap<>(Map.of("half", "\udc00")))));
             await(log.propose(new MetadataChange.PutTag(DB1, "whole", "1")));
         });
-        run(log -> {
+        withStartedLog(log -> {
             assertThat(log.state().notes().tags().get(DB1)).containsEntry("whole", "1");
             StateCodec.decodeState(StateCodec.encode(log.state()));
         });
@@ -153,7 +154,7 @@ class SingleNodeLogTest {
 
     @Test
     void aFailingListenerStopsNeitherTheLogNorOtherListeners() {
-        run(log -> {
+        withStartedLog(log -> {
             List<ReplicatedState> notified = new CopyOnWriteArrayList<>();
             log.onApplied(state -> {
                 throw new IllegalStateException("injected failure");
@@ -170,7 +171,7 @@ class SingleNodeLogTest {
         void accept(SingleNodeLog log);
     }
 
-    private SingleNodeLog run(LogAction action) {
+    private SingleNodeLog withStartedLog(LogAction action) {
         ActorTestKit kit = ActorTestKit.create("log", config());
         SingleNodeLog log = new SingleNodeLog("n1", CLOCK);
         try {

@@ -94,7 +94,7 @@ class StatusMigrationTest {
     @Test
     void offlineModeAndHalfPromotedCandidatesAreMigrated() {
         FakeLog log = new FakeLog();
-        String uid = new PastRecoveries(log).recovered("db1", "db2", "db3", "db33");
+        String uid = new PastRecoveries(log).addCompleted("db1", "db2", "db3", "db33");
         log.propose(
                 new RecordSteps(
                         uid,

@@ -56,7 +56,7 @@ class NodeMetricsTest {
         return new String(TestNode.await(metrics.scrape().orElseThrow()), StandardCharsets.UTF_8);
     }
 
-    private void failedRecovery(String host, Instant at) {
+    private void recordFailedRecovery(String host, Instant at) {
         FailureSummary failure = new FailureSummary(
                 SampleServers.key(host),
                 "DeadMaster",
@@ -109,8 +109,8 @@ class NodeMetricsTest {
     @Test
     void doesNotCountRecoveriesThatAreReplayedAfterARestart() {
         NodeMetrics metrics = metrics(true, false);
-        failedRecovery("db2", TestNode.NOW.minusSeconds(3600));
-        failedRecovery("db1", TestNode.NOW);
+        recordFailedRecovery("db2", TestNode.NOW.minusSeconds(3600));
+        recordFailedRecovery("db1", TestNode.NOW);
 
         assertThat(scrape(metrics))
                 .contains(
@@ -126,13 +126,13 @@ class NodeMetricsTest {
     @Test
     void countsEachEndedProbeOnceAcrossBatches() {
         NodeMetrics metrics = metrics(true, false);
-        Observation slow = Observation.unprobed(SampleServers.key("db1"))
+        Observation timedOutProbe = Observation.unprobed(SampleServers.key("db1"))
                 .failed(
                         new ProbeFailure(ProbeFailure.Kind.TIMEOUT, "", false),
                         TestNode.NOW,
                         TestNode.NOW.plusSeconds(6));
-        IntStream.range(0, 5_000).parallel().forEach(i -> samples.probed(slow));
-        samples.probed(slow.attempted(TestNode.NOW.plusSeconds(10)));
+        IntStream.range(0, 5_000).parallel().forEach(i -> samples.probed(timedOutProbe));
+        samples.probed(timedOutProbe.attempted(TestNode.NOW.plusSeconds(10)));
 
         assertThat(scrape(metrics))
                 .contains(
@@ -168,9 +168,9 @@ class NodeMetricsTest {
         }
     }
 
-    private String replaceDb1() {
+    private String failOverFromDb1ToDb2() {
         node.log.propose(new RecoveryChange.MigrateServerStatuses(TestNode.NOW));
-        String recovery = new PastRecoveries(node.log).recovered("db1", "db2");
+        String recovery = new PastRecoveries(node.log).addCompleted("db1", "db2");
         node.log.propose(new MetadataChange.BeginDowntime(new Downtime(
                 SampleServers.key("db1"),
                 "node1",
@@ -186,7 +186,7 @@ class NodeMetricsTest {
 
     @Test
     void countsAFormerPrimaryInItsCluster() {
-        replaceDb1();
+        failOverFromDb1ToDb2();
         assertThat(scrape(metrics(true, true)))
                 .contains(
                         "quorate_cluster_servers{cluster=\"shop\",state=\"left_behind\"} 1.0",
@@ -197,13 +197,17 @@ class NodeMetricsTest {
     @Test
     void aDeadFormerPrimaryIsNotHealthyAfterItsFenceIsReleased() {
         node.log.propose(new RecoveryChange.SetServerStatus(
-                replaceDb1(), SampleServers.key("db1"), ServerStatus.Event.RELEASED, TestNode.NOW, "released"));
+                failOverFromDb1ToDb2(),
+                SampleServers.key("db1"),
+                ServerStatus.Event.RELEASED,
+                TestNode.NOW,
+                "released"));
         assertThat(scrape(metrics(true, false))).contains("quorate_cluster_health{cluster=\"db1:3306\"} 1.0");
     }
 
     @Test
     void aFormerPrimaryStaysVisibleWhenItsClusterIsForgotten() {
-        replaceDb1();
+        failOverFromDb1ToDb2();
         node.readModel.withdraw("db2:3306");
         assertThat(scrape(metrics(true, false))).contains("quorate_cluster_health{cluster=\"db1:3306\"} 1.0");
     }

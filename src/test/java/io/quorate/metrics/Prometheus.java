@@ -24,7 +24,7 @@ public final class Prometheus implements AutoCloseable {
 
     private final Process process;
     private final int port = FreePort.take();
-    private final Instant started = Instant.now();
+    private final Instant startedAt = Instant.now();
 
     /** @param targets {@code host:port} */
     public Prometheus(Path folder, List<String> targets) throws IOException {
@@ -59,11 +59,11 @@ public final class Prometheus implements AutoCloseable {
 
     /** The values that the query has had since the start. */
     public List<String> values(String query) throws IOException {
-        URI uri = URI.create("http://127.0.0.1:" + port + "/api/v1/query_range?step=0.5&start=" + started + "&end="
+        URI uri = URI.create("http://127.0.0.1:" + port + "/api/v1/query_range?step=0.5&start=" + startedAt + "&end="
                 + Instant.now() + "&query=" + URLEncoder.encode(query, StandardCharsets.UTF_8));
-        try (var answer = uri.toURL().openStream()) {
+        try (var response = uri.toURL().openStream()) {
             return new ObjectMapper()
-                    .readTree(answer).findValues("values").stream()
+                    .readTree(response).findValues("values").stream()
                             .flatMap(JsonNode::valueStream)
                             .map(point -> point.get(1).asText())
                             .filter(value -> !value.equals("NaN"))

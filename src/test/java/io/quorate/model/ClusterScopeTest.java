@@ -10,78 +10,81 @@ import org.junit.jupiter.api.Test;
 
 class ClusterScopeTest {
 
-    private static final String SHOP = "00000000-0000-0000-0000-00000000000a";
-    private static final String USERS = "00000000-0000-0000-0000-00000000000b";
-    private static final String OWN = "00000000-0000-0000-0000-00000000000c";
+    private static final String SHOP_UUID = "00000000-0000-0000-0000-00000000000a";
+    private static final String USERS_UUID = "00000000-0000-0000-0000-00000000000b";
+    private static final String REPLICA_UUID = "00000000-0000-0000-0000-00000000000c";
 
-    private static Instance server(Topology drawn, String name) {
-        return drawn.member(key(name)).orElseThrow().instance().orElseThrow();
+    private static Instance server(Topology topology, String name) {
+        return topology.member(key(name)).orElseThrow().instance().orElseThrow();
     }
 
-    private static Instance viewIn(String primary, Topology drawn, Instance both) {
-        return ClusterScope.of(List.of(key(primary)), List.of(server(drawn, primary)))
-                .view(both);
+    private static Instance viewIn(String primary, Topology topology, Instance multiSourceReplica) {
+        return ClusterScope.of(List.of(key(primary)), List.of(server(topology, primary)))
+                .view(multiSourceReplica);
     }
 
-    private static Topology mariaDb(String usersGtids, String bothGtids) {
+    private static Topology mariaDb(String usersGtids, String replicaGtids) {
         return Topologies.parse("""
                 * mariadb
                 shop server-id=1 gtid=1-1-10
                 + both server-id=3 also-from=users gtid=%s
                 users server-id=2 gtid=%s
-                """.formatted(bothGtids, usersGtids));
+                """.formatted(replicaGtids, usersGtids));
     }
 
     @Test
     void aMySqlViewKeepsTheClustersTransactionsAndLocalWrites() {
-        Topology drawn = Topologies.parse("""
+        Topology topology = Topologies.parse("""
                 shop uuid=%s
                 + both uuid=%s also-from=users
                 users uuid=%s
-                """.formatted(SHOP, OWN, USERS));
-        Instance probed = server(drawn, "both");
-        GtidSet all = GtidSet.parse(SHOP + ":1-5," + USERS + ":1-9," + OWN + ":1");
-        Instance both = probed.withGtid(new GtidState("ON", Optional.of(all), Optional.empty(), Optional.empty()));
+                """.formatted(SHOP_UUID, REPLICA_UUID, USERS_UUID));
+        Instance probed = server(topology, "both");
+        GtidSet executed = GtidSet.parse(SHOP_UUID + ":1-5," + USERS_UUID + ":1-9," + REPLICA_UUID + ":1");
+        Instance multiSourceReplica =
+                probed.withGtid(new GtidState("ON", Optional.of(executed), Optional.empty(), Optional.empty()));
 
-        Instance view = viewIn("shop", drawn, both);
+        Instance view = viewIn("shop", topology, multiSourceReplica);
 
         assertThat(view.upstream()).contains(key("shop"));
-        assertThat(view.gtid().executed()).contains(GtidSet.parse(SHOP + ":1-5," + OWN + ":1"));
+        assertThat(view.gtid().executed()).contains(GtidSet.parse(SHOP_UUID + ":1-5," + REPLICA_UUID + ":1"));
     }
 
     @Test
     void aMariaDbViewKeepsOnlyTheClustersDomains() {
-        Topology drawn = mariaDb("2-2-20", "1-1-10,2-2-25");
+        Topology topology = mariaDb("2-2-20", "1-1-10,2-2-25");
 
-        Instance view = viewIn("users", drawn, server(drawn, "both"));
+        Instance view = viewIn("users", topology, server(topology, "both"));
 
         assertThat(view.channels()).extracting(ReplicationChannel::name).containsExactly("second", "");
         assertThat(view.gtid().executed()).contains(GtidSet.parse("2-2-25"));
     }
 
     @Test
-    void aDomainThatAnotherClusterWroteLastGivesNoPosition() {
-        Topology drawn = mariaDb("1-2-20", "1-1-10,1-2-20");
+    void viewHasNoPositionIfAnotherClusterWroteLastInTheDomain() {
+        Topology topology = mariaDb("1-2-20", "1-1-10,1-2-20");
 
-        assertThat(viewIn("shop", drawn, server(drawn, "both")).gtid().executed())
+        assertThat(viewIn("shop", topology, server(topology, "both")).gtid().executed())
                 .isEmpty();
     }
 
     @Test
-    void withoutAChannelInTheClusterTheViewHasNoSourceAndAllTransactions() {
-        Instance both = server(mariaDb("2-2-20", "1-1-10,2-2-20"), "both");
+    void viewHasNoSourceAndKeepsAllGtidsIfNoChannelIsInTheCluster() {
+        Instance multiSourceReplica = server(mariaDb("2-2-20", "1-1-10,2-2-20"), "both");
 
-        Instance view = ClusterScope.of(List.of(key("elsewhere")), List.of()).view(both);
+        Instance view = ClusterScope.of(List.of(key("elsewhere")), List.of()).view(multiSourceReplica);
 
         assertThat(view.isReplica()).isFalse();
-        assertThat(view.gtid()).isEqualTo(both.gtid());
+        assertThat(view.gtid()).isEqualTo(multiSourceReplica.gtid());
     }
 
     @Test
-    void anUnrelatedServerIsComparedWithTheWholeSet() {
-        GtidSet mixed = GtidSet.parse("1-1-10,2-2-20");
+    void comparesOnlySharedDomainsOrTheWholeSetIfNoneIsShared() {
+        GtidSet twoDomains = GtidSet.parse("1-1-10,2-2-20");
 
-        assertThat(ClusterScope.comparableWith(mixed, GtidSet.parse("2-2-7"))).isEqualTo(GtidSet.parse("2-2-20"));
-        assertThat(ClusterScope.comparableWith(mixed, GtidSet.parse("3-3-7"))).isEqualTo(mixed);
+        assertThat(ClusterScope.comparableWith(twoDomains, GtidSet.parse("2-2-7")))
+                .isEqualTo(GtidSet.parse("2-2-20"));
+        assertThat(ClusterScope.comparableWith(twoDomains, GtidSet.parse("3-3-7")))
+                .isEqualTo(twoDomains);
     }
 }

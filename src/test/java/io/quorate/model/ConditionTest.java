@@ -15,18 +15,18 @@ import org.junit.jupiter.api.Test;
 
 class ConditionTest {
 
-    private static Condition of(Observation observation, Duration later) {
+    private static Condition conditionOf(Observation observation, Duration elapsed) {
         Topology topology = SampleServers.topology("db1:3306", observation);
-        return Condition.of(topology.member(observation.key()).orElseThrow(), Thresholds.DEFAULTS, NOW.plus(later));
+        return Condition.of(topology.member(observation.key()).orElseThrow(), Thresholds.DEFAULTS, NOW.plus(elapsed));
     }
 
-    private static Condition of(Observation observation) {
-        return of(observation, Duration.ZERO);
+    private static Condition conditionOf(Observation observation) {
+        return conditionOf(observation, Duration.ZERO);
     }
 
     @Test
     void findsNothingWrongWithAReplicaThatReplicates() {
-        Condition condition = of(seen(replica("db2", "db1")));
+        Condition condition = conditionOf(seen(replica("db2", "db1")));
         assertThat(condition.problems()).isEmpty();
         assertThat(condition.status()).isEqualTo("ok");
         assertThat(condition.lag()).isEqualTo("0s");
@@ -35,35 +35,37 @@ class ConditionTest {
 
     @Test
     void reportsOnlyTheFirstOfMutuallyExclusiveProblems() {
-        assertThat(of(failed(brokenReplica("db2", "db1"))).problems()).containsExactly(Problem.LAST_CHECK_INVALID);
-        assertThat(of(seen(brokenReplica("db2", "db1"))).problems()).containsExactly(Problem.NOT_REPLICATING);
-        assertThat(of(seen(brokenReplica("db2", "db1")), Duration.ofMinutes(1)).problems())
+        assertThat(conditionOf(failed(brokenReplica("db2", "db1"))).problems())
+                .containsExactly(Problem.LAST_CHECK_INVALID);
+        assertThat(conditionOf(seen(brokenReplica("db2", "db1"))).problems()).containsExactly(Problem.NOT_REPLICATING);
+        assertThat(conditionOf(seen(brokenReplica("db2", "db1")), Duration.ofMinutes(1))
+                        .problems())
                 .containsExactly(Problem.NOT_RECENTLY_CHECKED);
     }
 
     @Test
     void countsTheAgeOfACheckInWholeSeconds() {
-        Observation checkedAlmostAPeriodAgo = seen(primary("db1", ""));
-        assertThat(of(checkedAlmostAPeriodAgo, Duration.ofMillis(4_700)).isUpToDate())
+        Observation observation = seen(primary("db1", ""));
+        assertThat(conditionOf(observation, Duration.ofMillis(4_700)).isUpToDate())
                 .isTrue();
-        assertThat(of(checkedAlmostAPeriodAgo, Duration.ofMillis(4_900)).isUpToDate())
+        assertThat(conditionOf(observation, Duration.ofMillis(4_900)).isUpToDate())
                 .isFalse();
-        assertThat(of(checkedAlmostAPeriodAgo, Duration.ofSeconds(24)).isRecentlyChecked())
+        assertThat(conditionOf(observation, Duration.ofSeconds(24)).isRecentlyChecked())
                 .isTrue();
-        assertThat(of(checkedAlmostAPeriodAgo, Duration.ofSeconds(25)).isRecentlyChecked())
+        assertThat(conditionOf(observation, Duration.ofSeconds(25)).isRecentlyChecked())
                 .isFalse();
     }
 
     @Test
     void lagIsUnknownWhenUnreachableAndNullWhenNotReplicating() {
-        assertThat(of(failed(replica("db2", "db1"))).lag()).isEqualTo("unknown");
-        assertThat(of(seen(brokenReplica("db2", "db1"))).lag()).isEqualTo("null");
-        assertThat(of(seen(brokenReplica("db2", "db1"))).status()).isEqualTo("nonreplicating");
+        assertThat(conditionOf(failed(replica("db2", "db1"))).lag()).isEqualTo("unknown");
+        assertThat(conditionOf(seen(brokenReplica("db2", "db1"))).lag()).isEqualTo("null");
+        assertThat(conditionOf(seen(brokenReplica("db2", "db1"))).status()).isEqualTo("nonreplicating");
     }
 
     @Test
     void aServerThatWasNeverProbedIsInvalid() {
-        Condition condition = of(Observation.unprobed(key("db1")));
+        Condition condition = conditionOf(Observation.unprobed(key("db1")));
         assertThat(condition.status()).isEqualTo("invalid");
         assertThat(condition.problems()).containsExactly(Problem.LAST_CHECK_INVALID);
         assertThat(condition.isRecentlyChecked()).isFalse();

@@ -12,19 +12,19 @@ class NodeClockTest {
 
     private static final Instant START = Instant.parse("2026-03-01T10:00:00Z");
 
-    private Instant wall = START;
+    private Instant wallClock = START;
     private long nanos = -5_000_000_000L;
     private Duration nextPause = Duration.ZERO;
-    private final NodeClock clock = new NodeClock(this::readWall, () -> nanos);
+    private final NodeClock clock = new NodeClock(this::readWallClock, () -> nanos);
 
-    private Instant readWall() {
+    private Instant readWallClock() {
         advance(nextPause);
         nextPause = Duration.ZERO;
-        return wall;
+        return wallClock;
     }
 
     private void advance(Duration time) {
-        wall = wall.plus(time);
+        wallClock = wallClock.plus(time);
         nanos += time.toNanos();
     }
 
@@ -32,28 +32,28 @@ class NodeClockTest {
     @ValueSource(ints = {-2, 2})
     void aWallClockStepChangesTheOffsetButNotElapsedTime(int hours) {
         advance(Duration.ofSeconds(3));
-        wall = wall.plus(Duration.ofHours(hours));
+        wallClock = wallClock.plus(Duration.ofHours(hours));
         advance(Duration.ofSeconds(4));
 
         assertThat(clock.instant()).isEqualTo(START.plusSeconds(7));
         assertThat(clock.wallClockAhead()).isEqualTo(Duration.ofHours(hours));
 
-        wall = wall.minus(Duration.ofHours(hours)).plusMillis(30);
+        wallClock = wallClock.minus(Duration.ofHours(hours)).plusMillis(30);
         assertThat(clock.wallClockAhead()).isZero();
     }
 
     @Test
-    void smallStepsCountOnceTheyAddUpToASecond() {
-        wall = wall.plusMillis(600);
+    void ignoresSmallWallClockStepsUntilTheyAddUpToASecond() {
+        wallClock = wallClock.plusMillis(600);
         assertThat(clock.wallClockAhead()).isZero();
-        wall = wall.plusMillis(600);
+        wallClock = wallClock.plusMillis(600);
         assertThat(clock.wallClockAhead()).isEqualTo(Duration.ofMillis(1200));
-        wall = wall.plusMillis(600);
+        wallClock = wallClock.plusMillis(600);
         assertThat(clock.wallClockAhead()).isEqualTo(Duration.ofMillis(1200));
     }
 
     @Test
-    void aPauseOfTheThreadIsNotAStep() {
+    void aThreadPauseIsNotTreatedAsAWallClockStep() {
         nextPause = Duration.ofSeconds(20);
 
         assertThat(clock.wallClockAhead()).isZero();
@@ -61,7 +61,7 @@ class NodeClockTest {
     }
 
     @Test
-    void aShiftLeavesTheDisplayedTimeOnTheWallClock() {
+    void shiftMovesTheNodeClockButNotTheDisplayedTime() {
         clock.shift(Duration.ofHours(-3));
 
         assertThat(clock.instant()).isEqualTo(START.minus(Duration.ofHours(3)));

@@ -8,8 +8,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class PrivilegesTest {
 
-    private static ServerVersion version(String words) {
-        return Topologies.parse("db1 " + words).members().stream()
+    private static ServerVersion version(String keywords) {
+        return Topologies.parse("db1 " + keywords).members().stream()
                 .flatMap(member -> member.instance().stream())
                 .map(Instance::version)
                 .findFirst()
@@ -32,8 +32,8 @@ class PrivilegesTest {
             mariadb version=10.11.6 | GRANT RELOAD, SUPER ON *.* TO `q`@`%`                           | READ_ONLY ADMIN
             mariadb version=11.4.5 | GRANT RELOAD, SUPER ON *.* TO `q`@`%`                            | REPLICATION SLAVE ADMIN, READ_ONLY ADMIN
             """)
-    void listsMissingPrivileges(String server, String grants, String missing) {
-        assertThat(String.join(", ", Privileges.missing(List.of(grants.split(";")), version(server))))
+    void listsMissingPrivileges(String serverKeywords, String grants, String missing) {
+        assertThat(String.join(", ", Privileges.missing(List.of(grants.split(";")), version(serverKeywords))))
                 .isEqualTo(missing);
     }
 }

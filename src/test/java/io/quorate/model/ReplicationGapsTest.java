@@ -43,8 +43,10 @@ class ReplicationGapsTest {
             takeover since its probe| * mariadb;p co-primary=r gtid=0-2-37;+ r gtid=0-1-30 seen=3s           | ''
             tagged                  | * mariadb;p gtid=0-1-42;+ r gtid=0-1-42 tag=incomplete-data=gap        | SKIPPED
             """)
-    void classifiesGaps(String name, String drawing, String kind) {
-        assertThat(gap(drawing.replace(';', '\n')).map(gap -> gap.kind().name()).orElse(""))
+    void classifiesGaps(String name, String topologyText, String kind) {
+        assertThat(gap(topologyText.replace(';', '\n'))
+                        .map(gap -> gap.kind().name())
+                        .orElse(""))
                 .isEqualTo(kind);
     }
 
@@ -56,33 +58,34 @@ class ReplicationGapsTest {
     void aMariaDbReplicaThatHoldsAPrefixOfTheHistoryHasNoGap() {
         Random random = new Random(TestSeed.get());
         for (int round = 0; round < 500; round++) {
-            List<Integer> writers = new ArrayList<>();
+            List<Integer> writerServerIds = new ArrayList<>();
             for (int term = 0; term < 5; term++) {
                 int writer = 1 + random.nextInt(4);
-                random.ints(1 + random.nextInt(4)).forEach(ignored -> writers.add(writer));
+                random.ints(1 + random.nextInt(4)).forEach(ignored -> writerServerIds.add(writer));
             }
-            int ownLast = writers.lastIndexOf(2) + 1;
-            int held = Math.max(Math.max(1, ownLast), 1 + random.nextInt(writers.size()));
-            int restoredAt = random.nextInt(held);
-            String drawing = "* mariadb\np gtid=" + state(writers, 0, 1 + random.nextInt(writers.size()))
-                    + "\n+ r gtid=" + state(writers, restoredAt, held);
+            int lastReplicaWrite = writerServerIds.lastIndexOf(2) + 1;
+            int executedCount = Math.max(Math.max(1, lastReplicaWrite), 1 + random.nextInt(writerServerIds.size()));
+            int restoredAt = random.nextInt(executedCount);
+            String topologyText =
+                    "* mariadb\np gtid=" + binlogState(writerServerIds, 0, 1 + random.nextInt(writerServerIds.size()))
+                            + "\n+ r gtid=" + binlogState(writerServerIds, restoredAt, executedCount);
 
-            assertThat(gap(drawing)).as(drawing).isEmpty();
+            assertThat(gap(topologyText)).as(topologyText).isEmpty();
         }
     }
 
-    private static String state(List<Integer> writers, int from, int to) {
-        Map<Integer, Integer> last = new TreeMap<>();
+    private static String binlogState(List<Integer> writerServerIds, int from, int to) {
+        Map<Integer, Integer> lastSequenceByServerId = new TreeMap<>();
         for (int i = from; i < to; i++) {
-            last.put(writers.get(i), i + 1);
+            lastSequenceByServerId.put(writerServerIds.get(i), i + 1);
         }
-        return last.entrySet().stream()
+        return lastSequenceByServerId.entrySet().stream()
                 .map(entry -> "0-" + entry.getKey() + "-" + entry.getValue())
                 .collect(Collectors.joining(","));
     }
 
-    private static Optional<ReplicationGap> gap(String drawing) {
-        Topology topology = Topologies.parse(drawing);
+    private static Optional<ReplicationGap> gap(String topologyText) {
+        Topology topology = Topologies.parse(topologyText);
         return ReplicationGaps.of(topology.member(key("r")).orElseThrow(), topology);
     }
 }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>A server replicates from the nearest line above that is indented less. The default port is 3306.
- * {@link ServerWords} lists all keywords, and an unknown keyword is an error. Without keywords, a server is a healthy
+ * {@link TopologyKeywords} lists all keywords, and an unknown keyword is an error. Without keywords, a server is a healthy
  * MySQL 8.0.31 with Oracle GTID and row-based logging that was probed a second ago and replicates if it has a source.
  */
 public final class Topologies {
@@ -40,22 +40,22 @@ public final class Topologies {
 
     /** Parses the text. Durations such as {@code seen=3s} count back from {@code now}. */
     public static Topology parse(String text, Instant now) {
-        List<ServerSketch> sketches = read(text);
-        Map<InstanceKey, ServerSketch> byKey = new HashMap<>();
-        for (ServerSketch sketch : sketches) {
-            if (byKey.put(sketch.key, sketch) != null) {
-                throw new IllegalArgumentException(sketch.key + " is listed twice");
+        List<TopologyServerSpec> specs = read(text);
+        Map<InstanceKey, TopologyServerSpec> byKey = new HashMap<>();
+        for (TopologyServerSpec spec : specs) {
+            if (byKey.put(spec.key, spec) != null) {
+                throw new IllegalArgumentException(spec.key + " is listed twice");
             }
         }
-        if (sketches.isEmpty()) {
+        if (specs.isEmpty()) {
             throw new IllegalArgumentException("the topology text lists no server: " + text);
         }
         List<Observation> observations =
-                sketches.stream().map(s -> s.observation(byKey, now)).toList();
-        String name = sketches.stream()
+                specs.stream().map(s -> s.observation(byKey, now)).toList();
+        String name = specs.stream()
                 .filter(s -> s.namesCluster)
                 .findFirst()
-                .orElse(sketches.get(0))
+                .orElse(specs.get(0))
                 .key
                 .toString();
         return Topology.of(
@@ -76,45 +76,49 @@ public final class Topologies {
 
     /** Parses a duration such as {@code 500ms}, {@code 3s}, {@code 5m}, {@code 2h} or {@code 1d}. */
     public static Duration duration(String text) {
-        return ServerWords.parseDuration(text);
+        return TopologyKeywords.parseDuration(text);
     }
 
-    private static List<ServerSketch> read(String text) {
-        List<ServerSketch> sketches = new ArrayList<>();
-        List<String> common = new ArrayList<>();
-        Deque<IndentedServer> path = new ArrayDeque<>();
+    private static List<TopologyServerSpec> read(String text) {
+        List<TopologyServerSpec> specs = new ArrayList<>();
+        List<String> commonKeywords = new ArrayList<>();
+        Deque<IndentedServer> ancestors = new ArrayDeque<>();
         for (String line : text.lines().toList()) {
             String words = line.strip();
             if (words.isEmpty() || words.startsWith("#")) {
                 continue;
             }
             if (words.startsWith("* ")) {
-                common.addAll(split(words.substring(2)));
+                commonKeywords.addAll(split(words.substring(2)));
                 continue;
             }
             int indent = words.startsWith("+ ") ? line.indexOf('+') : -1;
-            while (!path.isEmpty() && path.peek().indent() >= indent) {
-                path.pop();
+            while (!ancestors.isEmpty() && ancestors.peek().indent() >= indent) {
+                ancestors.pop();
             }
-            ServerSketch sketch = sketch(words, common, sketches, path.peek() == null ? null : path.peek().sketch);
-            path.push(new IndentedServer(indent, sketch));
-            sketches.add(sketch);
+            TopologyServerSpec spec =
+                    spec(words, commonKeywords, specs, ancestors.peek() == null ? null : ancestors.peek().spec);
+            ancestors.push(new IndentedServer(indent, spec));
+            specs.add(spec);
         }
-        return sketches;
+        return specs;
     }
 
-    private static ServerSketch sketch(
-            String line, List<String> common, List<ServerSketch> earlier, @Nullable ServerSketch source) {
+    private static TopologyServerSpec spec(
+            String line,
+            List<String> commonKeywords,
+            List<TopologyServerSpec> earlierSpecs,
+            @Nullable TopologyServerSpec source) {
         List<String> words = split(line.startsWith("+ ") ? line.substring(2) : line);
-        ServerSketch sketch = new ServerSketch(key(words.get(0)), earlier.size() + 1, source);
-        common.forEach(word -> ServerWords.apply(word, sketch));
-        words.subList(1, words.size()).forEach(word -> ServerWords.apply(word, sketch));
-        return sketch;
+        TopologyServerSpec spec = new TopologyServerSpec(key(words.get(0)), earlierSpecs.size() + 1, source);
+        commonKeywords.forEach(word -> TopologyKeywords.apply(word, spec));
+        words.subList(1, words.size()).forEach(word -> TopologyKeywords.apply(word, spec));
+        return spec;
     }
 
     private static List<String> split(String words) {
         return List.of(words.strip().split("\\s+"));
     }
 
-    private record IndentedServer(int indent, ServerSketch sketch) {}
+    private record IndentedServer(int indent, TopologyServerSpec spec) {}
 }

@@ -31,9 +31,9 @@ class TopologiesTest {
 
     @Test
     void printingAndParsingRoundTrip() {
-        String once = Topologies.print(Topologies.parse(MIXED_TOPOLOGY), Topologies.NOW);
+        String printed = Topologies.print(Topologies.parse(MIXED_TOPOLOGY), Topologies.NOW);
 
-        assertThat(Topologies.print(Topologies.parse(once), Topologies.NOW)).isEqualTo(once);
+        assertThat(Topologies.print(Topologies.parse(printed), Topologies.NOW)).isEqualTo(printed);
     }
 
     @Test

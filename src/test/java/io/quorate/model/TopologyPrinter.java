@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 
-/** Prints a topology with the keywords of {@link ServerWords}, omitting defaults. */
+/** Prints a topology with the keywords of {@link TopologyKeywords}, omitting defaults. */
 final class TopologyPrinter {
 
     private final Topology topology;
@@ -34,7 +34,7 @@ final class TopologyPrinter {
             return;
         }
         text.append("  ".repeat(Math.max(0, depth - 1))).append(depth > 0 ? "+ " : "");
-        text.append(name(member.key())).append(' ').append(String.join(" ", words(member, depth)));
+        text.append(name(member.key())).append(' ').append(String.join(" ", keywords(member, depth)));
         text.append('\n');
         topology.replicasOf(member.key()).forEach(replica -> print(replica, depth + 1));
     }
@@ -43,135 +43,141 @@ final class TopologyPrinter {
         return key.port() == InstanceKey.DEFAULT_PORT ? key.host() : key.toString();
     }
 
-    private List<String> words(Member member, int depth) {
-        List<String> words = new ArrayList<>();
-        words.add(depth == 0 ? "primary" : topology.replicasOf(member.key()).isEmpty() ? "replica" : "intermediate");
-        observation(member.observation(), words);
-        annotations(member.annotations(), words);
+    private List<String> keywords(Member member, int depth) {
+        List<String> keywords = new ArrayList<>();
+        keywords.add(depth == 0 ? "primary" : topology.replicasOf(member.key()).isEmpty() ? "replica" : "intermediate");
+        observation(member.observation(), keywords);
+        annotations(member.annotations(), keywords);
         member.instance().ifPresent(instance -> {
-            server(instance, depth, words);
-            instance.channel().ifPresent(channel -> channel(instance, channel, depth, words));
-            gtids(instance, words);
-            semiSync(instance.semiSync(), words);
-            instance.group().ifPresent(group -> group(group, depth, words));
+            server(instance, depth, keywords);
+            instance.channel().ifPresent(channel -> channel(instance, channel, depth, keywords));
+            gtids(instance, keywords);
+            semiSync(instance.semiSync(), keywords);
+            instance.group().ifPresent(group -> group(group, depth, keywords));
         });
-        return words;
+        return keywords;
     }
 
-    private void observation(Observation seen, List<String> words) {
-        add(words, seen.instance().isEmpty(), "never-probed");
-        seen.failure().ifPresent(failure -> {
-            words.add(ServerWords.keywordOf(failure.kind()));
-            add(words, failure.isPartial(), "partial");
-            words.add("attempts=" + seen.failedAttempts());
+    private void observation(Observation observation, List<String> keywords) {
+        addIf(keywords, observation.instance().isEmpty(), "never-probed");
+        observation.failure().ifPresent(failure -> {
+            keywords.add(TopologyKeywords.keywordOf(failure.kind()));
+            addIf(keywords, failure.isPartial(), "partial");
+            keywords.add("attempts=" + observation.failedAttempts());
         });
-        seen.failingSince().ifPresent(at -> words.add("failing=" + ago(at)));
-        seen.lastSeen()
-                .filter(at -> seen.failure().isPresent() || !at.equals(now.minus(ServerSketch.DEFAULT_SEEN_AGO)))
-                .ifPresent(at -> words.add("seen=" + ago(at)));
-        seen.lastAttempted()
-                .filter(at -> seen.lastChecked().map(at::isAfter).orElse(true))
-                .ifPresent(at -> words.add("probing=" + ago(at)));
+        observation.failingSince().ifPresent(at -> keywords.add("failing=" + ago(at)));
+        observation
+                .lastSeen()
+                .filter(at ->
+                        observation.failure().isPresent() || !at.equals(now.minus(TopologyServerSpec.DEFAULT_SEEN_AGO)))
+                .ifPresent(at -> keywords.add("seen=" + ago(at)));
+        observation
+                .lastAttempted()
+                .filter(at -> observation.lastChecked().map(at::isAfter).orElse(true))
+                .ifPresent(at -> keywords.add("probing=" + ago(at)));
     }
 
     private String ago(Instant at) {
-        return ServerWords.formatDuration(Duration.between(at, now));
+        return TopologyKeywords.formatDuration(Duration.between(at, now));
     }
 
-    private void annotations(Annotations annotations, List<String> words) {
+    private void annotations(Annotations annotations, List<String> keywords) {
         annotations.downtime().ifPresent(d -> {
-            words.add(
+            keywords.add(
                     d.isActiveAt(now)
-                            ? "downtime=" + ServerWords.formatDuration(Duration.between(now, d.ends()))
+                            ? "downtime=" + TopologyKeywords.formatDuration(Duration.between(now, d.ends()))
                             : "downtime-over");
-            add(words, d.isLostInRecovery(), "downtime-reason=" + d.reason());
+            addIf(keywords, d.isLostInRecovery(), "downtime-reason=" + d.reason());
         });
-        add(words, annotations.isInMaintenanceAt(now), "maintenance");
-        annotations.registeredRule().ifPresent(rule -> words.add("rule=" + rule.apiName()));
+        addIf(keywords, annotations.isInMaintenanceAt(now), "maintenance");
+        annotations.registeredRule().ifPresent(rule -> keywords.add("rule=" + rule.apiName()));
     }
 
-    private static void server(Instance instance, int depth, List<String> words) {
+    private static void server(Instance instance, int depth, List<String> keywords) {
         ServerVersion version = instance.version();
-        add(
-                words,
+        addIf(
+                keywords,
                 version.flavor() != ServerFlavor.MYSQL,
                 version.flavor().name().toLowerCase(Locale.ROOT));
-        String numbers = version.text().replace("-MariaDB-log", "").replace("-maxscale", "");
-        boolean isDefault = Set.of("8.0.31", "8.0.31-23", "11.4.5", "6.4.0").contains(numbers);
-        add(words, !isDefault, "version=" + numbers);
-        add(words, instance.isSuperReadOnly(), "super-read-only");
-        add(words, instance.isReadOnly() && !instance.isSuperReadOnly() && depth == 0, "read-only");
-        add(words, !instance.isReadOnly() && depth > 0, "writable");
+        String versionNumber = version.text().replace("-MariaDB-log", "").replace("-maxscale", "");
+        boolean isDefault = Set.of("8.0.31", "8.0.31-23", "11.4.5", "6.4.0").contains(versionNumber);
+        addIf(keywords, !isDefault, "version=" + versionNumber);
+        addIf(keywords, instance.isSuperReadOnly(), "super-read-only");
+        addIf(keywords, instance.isReadOnly() && !instance.isSuperReadOnly() && depth == 0, "read-only");
+        addIf(keywords, !instance.isReadOnly() && depth > 0, "writable");
         BinaryLog log = instance.binaryLog();
-        add(words, !log.isEnabled(), "no-binlog");
-        add(words, !log.logsReplicaUpdates(), "no-log-updates");
-        add(words, !log.format().equals("ROW"), "format=" + log.format());
-        coordinates("binlog", log.coordinates(), words);
+        addIf(keywords, !log.isEnabled(), "no-binlog");
+        addIf(keywords, !log.logsReplicaUpdates(), "no-log-updates");
+        addIf(keywords, !log.format().equals("ROW"), "format=" + log.format());
+        coordinates("binlog", log.coordinates(), keywords);
         ServerLocation serverLocation = instance.place();
-        add(words, !serverLocation.dataCenter().isEmpty(), "dc=" + serverLocation.dataCenter());
-        add(words, !serverLocation.region().isEmpty(), "region=" + serverLocation.region());
-        add(words, !serverLocation.environment().isEmpty(), "env=" + serverLocation.environment());
-        instance.promotionRule().ifPresent(rule -> words.add("own-rule=" + rule.apiName()));
-        add(words, instance.usesPseudoGtid(), "pseudo-gtid");
-        add(words, !instance.replicationCredentialsAvailable(), "no-credentials");
+        addIf(keywords, !serverLocation.dataCenter().isEmpty(), "dc=" + serverLocation.dataCenter());
+        addIf(keywords, !serverLocation.region().isEmpty(), "region=" + serverLocation.region());
+        addIf(keywords, !serverLocation.environment().isEmpty(), "env=" + serverLocation.environment());
+        instance.promotionRule().ifPresent(rule -> keywords.add("own-rule=" + rule.apiName()));
+        addIf(keywords, instance.usesPseudoGtid(), "pseudo-gtid");
+        addIf(keywords, !instance.replicationCredentialsAvailable(), "no-credentials");
         ServerImpairments serverImpairments = instance.hindrances();
-        add(words, serverImpairments.refusesClients(), "refuses-clients");
-        add(words, !serverImpairments.appliersWaitFor().isEmpty(), "waits-for=" + serverImpairments.appliersWaitFor());
+        addIf(keywords, serverImpairments.refusesClients(), "refuses-clients");
+        addIf(
+                keywords,
+                !serverImpairments.appliersWaitFor().isEmpty(),
+                "waits-for=" + serverImpairments.appliersWaitFor());
     }
 
-    private static void coordinates(String word, BinlogCoordinates at, List<String> words) {
-        boolean isDefault = at.isEmpty() || at.toString().equals(ServerSketch.COORDINATES);
-        add(words, !isDefault, word + "=" + at);
+    private static void coordinates(String keyword, BinlogCoordinates at, List<String> keywords) {
+        boolean isDefault = at.isEmpty() || at.toString().equals(TopologyServerSpec.DEFAULT_COORDINATES);
+        addIf(keywords, !isDefault, keyword + "=" + at);
     }
 
-    private static void channel(Instance instance, ReplicationChannel channel, int depth, List<String> words) {
-        add(words, depth == 0 && !channel.source().isDetached(), "co-primary=" + name(channel.source()));
-        add(words, channel.source().isDetached(), "detached");
-        add(
-                words,
+    private static void channel(Instance instance, ReplicationChannel channel, int depth, List<String> keywords) {
+        addIf(keywords, depth == 0 && !channel.source().isDetached(), "co-primary=" + name(channel.source()));
+        addIf(keywords, channel.source().isDetached(), "detached");
+        addIf(
+                keywords,
                 channel.ioError().isPresent(),
                 "io-error=" + channel.ioError().number());
-        add(
-                words,
+        addIf(
+                keywords,
                 channel.sqlError().isPresent(),
                 "sql-error=" + channel.sqlError().number());
         boolean isStateImplied = channel.ioError().isPresent() && channel.ioThread() != ThreadState.STOPPED;
-        add(words, channel.ioThread() == ThreadState.STOPPED, "io-stopped");
-        add(words, channel.ioThread() == ThreadState.CONNECTING && !isStateImplied, "io-connecting");
-        add(
-                words,
+        addIf(keywords, channel.ioThread() == ThreadState.STOPPED, "io-stopped");
+        addIf(keywords, channel.ioThread() == ThreadState.CONNECTING && !isStateImplied, "io-connecting");
+        addIf(
+                keywords,
                 channel.sqlThread() == ThreadState.STOPPED
                         && !channel.sqlError().isPresent(),
                 "sql-stopped");
         Duration delay = channel.configuredDelay();
-        add(words, !delay.isZero(), "delay=" + ServerWords.formatDuration(delay));
+        addIf(keywords, !delay.isZero(), "delay=" + TopologyKeywords.formatDuration(delay));
         instance.lag()
                 .seconds()
                 .filter(lag -> lag != delay.toSeconds())
-                .ifPresent(lag -> words.add("lag=" + ServerWords.formatDuration(Duration.ofSeconds(lag))));
-        add(words, channel.isReplicating() && !instance.lag().isKnown(), "lag=unknown");
-        add(words, channel.isFiltered(), "filtered");
-        add(words, channel.security().tls(), "tls");
-        coordinates("read", channel.readCoordinates(), words);
+                .ifPresent(lag -> keywords.add("lag=" + TopologyKeywords.formatDuration(Duration.ofSeconds(lag))));
+        addIf(keywords, channel.isReplicating() && !instance.lag().isKnown(), "lag=unknown");
+        addIf(keywords, channel.isFiltered(), "filtered");
+        addIf(keywords, channel.security().tls(), "tls");
+        coordinates("read", channel.readCoordinates(), keywords);
         boolean isBehind = !channel.executedCoordinates().equals(channel.readCoordinates());
-        add(words, isBehind, "exec=" + channel.executedCoordinates());
+        addIf(keywords, isBehind, "exec=" + channel.executedCoordinates());
         boolean noGtid = !channel.usesGtid() && instance.version().flavor() != ServerFlavor.MAXSCALE;
-        add(words, noGtid, "no-gtid");
+        addIf(keywords, noGtid, "no-gtid");
     }
 
-    private void gtids(Instance instance, List<String> words) {
+    private void gtids(Instance instance, List<String> keywords) {
         GtidState gtid = instance.gtid();
-        gtid.executed().filter(set -> !set.isEmpty()).ifPresent(set -> words.add("gtid=" + named(set)));
-        gtid.purged().filter(set -> !set.isEmpty()).ifPresent(set -> words.add("purged=" + named(set)));
+        gtid.executed().filter(set -> !set.isEmpty()).ifPresent(set -> keywords.add("gtid=" + withServerNames(set)));
+        gtid.purged().filter(set -> !set.isEmpty()).ifPresent(set -> keywords.add("purged=" + withServerNames(set)));
         instance.channel()
                 .flatMap(ReplicationChannel::retrievedGtids)
                 .filter(set -> !Objects.equals(set, gtid.executed().orElse(null)))
-                .ifPresent(set -> words.add("retrieved=" + named(set)));
-        gtid.errant().filter(set -> !set.isEmpty()).ifPresent(set -> words.add("errant=" + named(set)));
+                .ifPresent(set -> keywords.add("retrieved=" + withServerNames(set)));
+        gtid.errant().filter(set -> !set.isEmpty()).ifPresent(set -> keywords.add("errant=" + withServerNames(set)));
     }
 
     /** Formats the set with server names in place of UUIDs. */
-    private String named(GtidSet set) {
+    private String withServerNames(GtidSet set) {
         String line = set.toLine();
         for (Member member : topology.members()) {
             String uuid = member.instance().map(Instance::serverUuid).orElse("");
@@ -180,25 +186,25 @@ final class TopologyPrinter {
         return line.replace(" ", "");
     }
 
-    private static void semiSync(SemiSync semiSync, List<String> words) {
-        add(words, semiSync.sourceActive(), "semi-sync-active");
-        add(words, semiSync.sourceEnabled() && !semiSync.sourceActive(), "semi-sync-source");
-        add(words, semiSync.sourceEnabled(), "wait=" + semiSync.waitForReplicas());
-        add(words, semiSync.sourceEnabled(), "clients=" + semiSync.sourceClients());
-        add(words, semiSync.waitingCommits() > 0, "waiting=" + semiSync.waitingCommits());
-        add(words, semiSync.replicaEnabled(), "semi-sync-replica");
-        add(words, semiSync.priority() != 0, "priority=" + semiSync.priority());
+    private static void semiSync(SemiSync semiSync, List<String> keywords) {
+        addIf(keywords, semiSync.sourceActive(), "semi-sync-active");
+        addIf(keywords, semiSync.sourceEnabled() && !semiSync.sourceActive(), "semi-sync-source");
+        addIf(keywords, semiSync.sourceEnabled(), "wait=" + semiSync.waitForReplicas());
+        addIf(keywords, semiSync.sourceEnabled(), "clients=" + semiSync.sourceClients());
+        addIf(keywords, semiSync.waitingCommits() > 0, "waiting=" + semiSync.waitingCommits());
+        addIf(keywords, semiSync.replicaEnabled(), "semi-sync-replica");
+        addIf(keywords, semiSync.priority() != 0, "priority=" + semiSync.priority());
     }
 
-    private static void group(GroupMembership group, int depth, List<String> words) {
-        words.add("group=" + group.groupName());
-        add(words, !group.state().equals("ONLINE"), "group-state=" + group.state());
-        add(words, !group.role().equals(depth == 0 ? "PRIMARY" : "SECONDARY"), "group-role=" + group.role());
+    private static void group(GroupMembership group, int depth, List<String> keywords) {
+        keywords.add("group=" + group.groupName());
+        addIf(keywords, !group.state().equals("ONLINE"), "group-state=" + group.state());
+        addIf(keywords, !group.role().equals(depth == 0 ? "PRIMARY" : "SECONDARY"), "group-role=" + group.role());
     }
 
-    private static void add(List<String> words, boolean condition, String word) {
+    private static void addIf(List<String> keywords, boolean condition, String keyword) {
         if (condition) {
-            words.add(word);
+            keywords.add(keyword);
         }
     }
 }

@@ -14,7 +14,7 @@ class TopologySnapshotTest {
     private static final InstanceKey DB2 = Topologies.key("db2");
     private static final InstanceKey DB3 = Topologies.key("db3");
 
-    private final TopologySnapshot before = new TopologySnapshot(
+    private final TopologySnapshot snapshot = new TopologySnapshot(
             Instant.parse("2026-05-01T10:00:00Z"),
             List.of(
                     new Placement(DB1, Optional.empty(), "db1:3306"),
@@ -23,16 +23,18 @@ class TopologySnapshotTest {
                     new Placement(Topologies.key("other"), Optional.empty(), "other:3306")));
 
     @Test
-    void aClusterIsFoundThoughItsFailoverRenamedIt() {
-        Topology after = Topologies.parse("""
+    void findsAClusterThatAFailoverRenamed() {
+        Topology topologyAfterFailover = Topologies.parse("""
                 db2 primary
                 + db3 replica
                 """);
-        assertThat(before.cluster(after)).extracting(Placement::key).containsExactly(DB1, DB2, DB3);
+        assertThat(snapshot.cluster(topologyAfterFailover))
+                .extracting(Placement::key)
+                .containsExactly(DB1, DB2, DB3);
     }
 
     @Test
     void aClusterWithOnlyNewServersIsNotFound() {
-        assertThat(before.cluster(Topologies.parse("new primary\n"))).isEmpty();
+        assertThat(snapshot.cluster(Topologies.parse("new primary\n"))).isEmpty();
     }
 }

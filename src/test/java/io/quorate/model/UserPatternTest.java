@@ -42,7 +42,7 @@ class UserPatternTest {
 
     @ParameterizedTest
     @MethodSource("explosive")
-    void aTimedOutSearchIsNotFoundButMayBeFound(String expression) {
+    void timedOutSearchIsFalseForIsFoundInAndTrueForMayBeFoundIn(String expression) {
         UserPattern pattern = UserPattern.compile(expression);
         assertThat(pattern.isFoundIn(HOST)).isFalse();
         assertThat(pattern.mayBeFoundIn(HOST)).isTrue();
@@ -60,10 +60,12 @@ class UserPatternTest {
 
     @Test
     void caseFoldingTerminatesForEveryCharacter() {
-        String all = IntStream.range(0x80, 0xD000).mapToObj(Character::toString).collect(Collectors.joining());
-        assertThat(UserPattern.compile("(?i)d|b1").isFoundIn(all)).isFalse();
+        String nonAsciiCharacters =
+                IntStream.range(0x80, 0xD000).mapToObj(Character::toString).collect(Collectors.joining());
+        assertThat(UserPattern.compile("(?i)d|b1").isFoundIn(nonAsciiCharacters))
+                .isFalse();
         for (String expression : List.of("(?i)[\\x{80}-\\x{2000}]", "(?i)\\W", "(?i)\\p{Ll}", "(?i)[^a]")) {
-            assertThat(UserPattern.compile(expression).isFoundIn(all))
+            assertThat(UserPattern.compile(expression).isFoundIn(nonAsciiCharacters))
                     .as(expression)
                     .isTrue();
         }

@@ -17,11 +17,11 @@ import org.junit.jupiter.api.Test;
 /** Several accounts can be configured for one server. */
 class AccountsIT {
 
-    private static final Account DEFAULT_ACCOUNT = new Account(ServerLab.USER, Secret.of(ServerLab.PASSWORD));
+    private static final Account DEFAULT_ACCOUNT = new Account(MySqlFixture.USER, Secret.of(MySqlFixture.PASSWORD));
     private static final Account BILLING_ACCOUNT = new Account("billing", Secret.of("b"));
 
     private static ServerGateway gateway(SandboxServer server, Account... accounts) {
-        return new JdbcServerGateways(ServerLab.settings(), key -> List.of(accounts), InstantSource.system())
+        return new JdbcServerGateways(MySqlFixture.settings(), key -> List.of(accounts), InstantSource.system())
                 .forProbing(server.key());
     }
 
@@ -32,9 +32,9 @@ class AccountsIT {
 
     @Test
     void usesTheFirstAccountThatTheServerAccepts() throws ServerException {
-        try (ServerLab lab = new ServerLab()) {
-            lab.require(ServerDistribution.MYSQL_8_0);
-            try (SandboxTopology servers = lab.sandbox()
+        try (MySqlFixture fixture = new MySqlFixture()) {
+            fixture.assumeAvailable(ServerDistribution.MYSQL_8_0);
+            try (SandboxTopology servers = fixture.sandbox()
                     .topology(ServerDistribution.MYSQL_8_0)
                     .replicas(0)
                     .start()) {

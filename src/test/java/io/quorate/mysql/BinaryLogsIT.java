@@ -29,35 +29,36 @@ class BinaryLogsIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @SuppressWarnings("NullAway.Init") // set before the first test
-    private ServerLab lab;
+    private MySqlFixture fixture;
 
     @BeforeAll
     void open() {
-        lab = new ServerLab();
+        fixture = new MySqlFixture();
     }
 
     @AfterAll
     void close() {
-        lab.close();
+        fixture.close();
     }
 
     @ParameterizedTest
     @EnumSource
-    void readsRotatesAndPurges(ServerDistribution distribution) throws Exception {
-        lab.require(distribution);
+    void readsRotatesAndPurgesBinaryLogs(ServerDistribution distribution) throws Exception {
+        fixture.assumeAvailable(distribution);
         try (SandboxTopology topology =
-                        lab.sandbox().topology(distribution).replicas(1).start();
-                ServerGateway primary = ServerLab.operating(topology.primary().key());
-                ServerGateway replica =
-                        ServerLab.operating(topology.server("replica1").key())) {
+                        fixture.sandbox().topology(distribution).replicas(1).start();
+                ServerGateway primary =
+                        MySqlFixture.operationsGateway(topology.primary().key());
+                ServerGateway replica = MySqlFixture.operationsGateway(
+                        topology.server("replica1").key())) {
             topology.primary().execute("CREATE DATABASE work", "CREATE TABLE work.t (id INT PRIMARY KEY)");
             for (int i = 1; i <= 10; i++) {
                 topology.primary().execute("INSERT INTO work.t VALUES (" + i + ")");
             }
-            readsPageByPage(primary);
-            readsPreviousGtids(topology.primary(), primary);
-            readsRelayLogs(topology.primary(), replica);
-            purges(primary);
+            assertReadsPageByPage(primary);
+            assertReadsPreviousGtids(topology.primary(), primary);
+            assertReadsRelayLogs(topology.primary(), replica);
+            assertPurgesBinaryLogs(primary);
             assertThat(primary.binaryLogs().dumpThreadHosts()).hasSize(1);
             assertThat(replica.binaryLogs().dumpThreadHosts()).isEmpty();
             assertThat(Privileges.missing(
@@ -67,7 +68,7 @@ class BinaryLogsIT {
         }
     }
 
-    private static void readsPageByPage(ServerGateway primary) throws ServerException {
+    private static void assertReadsPageByPage(ServerGateway primary) throws ServerException {
         List<BinaryLogFile> files = primary.binaryLogs().list();
         String file = files.get(files.size() - 1).name();
         assertThat(files.get(files.size() - 1).bytes()).isPositive();
@@ -75,7 +76,7 @@ class BinaryLogsIT {
         assertThat(all).hasSizeGreaterThan(20);
         assertThat(all.get(0).type()).containsIgnoringCase("format_desc");
         assertThat(all).anyMatch(event -> event.text().contains("CREATE TABLE work.t"));
-        assertThat(pages(primary, BinlogCoordinates.binary(file, 4), 7)).isEqualTo(all);
+        assertThat(readAllPages(primary, BinlogCoordinates.binary(file, 4), 7)).isEqualTo(all);
         assertThatThrownBy(() -> primary.binaryLogs().events(BinlogCoordinates.binary("bin.999999", 0), "", 1))
                 .isInstanceOfSatisfying(
                         ServerException.class, e -> assertThat(e.errorNumber()).isEqualTo(1220));
@@ -85,7 +86,7 @@ class BinaryLogsIT {
      * Pages as {@link BinaryLogs#events} documents: each page starts with the previous page's last event, which is
      * dropped.
      */
-    private static List<BinlogEvent> pages(ServerGateway server, BinlogCoordinates from, int size)
+    private static List<BinlogEvent> readAllPages(ServerGateway server, BinlogCoordinates from, int size)
             throws ServerException {
         List<BinlogEvent> all = new ArrayList<>(server.binaryLogs().events(from, "", size));
         while (true) {
@@ -98,21 +99,22 @@ class BinaryLogsIT {
         }
     }
 
-    private static void readsPreviousGtids(SandboxServer server, ServerGateway primary) throws ServerException {
+    private static void assertReadsPreviousGtids(SandboxServer server, ServerGateway primary) throws ServerException {
         GtidSet before = primary.readStatus().executed().orElseThrow();
         int files = primary.binaryLogs().list().size();
         primary.binaryLogs().flush();
-        List<BinaryLogFile> now = primary.binaryLogs().list();
-        assertThat(now).hasSize(files + 1);
-        GtidSet previous =
-                primary.binaryLogs().previousGtids(now.get(files).name()).orElseThrow();
+        List<BinaryLogFile> filesAfterFlush = primary.binaryLogs().list();
+        assertThat(filesAfterFlush).hasSize(files + 1);
+        GtidSet previous = primary.binaryLogs()
+                .previousGtids(filesAfterFlush.get(files).name())
+                .orElseThrow();
         assertThat(previous.contains(before)).isTrue();
         server.execute("INSERT INTO work.t VALUES (100)");
         assertThat(previous.contains(primary.readStatus().executed().orElseThrow()))
                 .isFalse();
     }
 
-    private static void readsRelayLogs(SandboxServer server, ServerGateway replica) throws ServerException {
+    private static void assertReadsRelayLogs(SandboxServer server, ServerGateway replica) throws ServerException {
         server.execute("CREATE TABLE work.marker (id INT PRIMARY KEY)");
         Awaitility.await().atMost(TIMEOUT).until(() -> relayLogHasMarkerTable(replica));
     }
@@ -121,11 +123,11 @@ class BinaryLogsIT {
         ReplicationChannel channel = replica.readStatus().channel("").orElseThrow();
         String file = channel.relayCoordinates().file();
         List<BinlogEvent> events = replica.binaryLogs().events(BinlogCoordinates.relay(file, 0), "", 10_000);
-        return pages(replica, BinlogCoordinates.relay(file, 0), 5).size() >= events.size()
+        return readAllPages(replica, BinlogCoordinates.relay(file, 0), 5).size() >= events.size()
                 && events.stream().anyMatch(event -> event.text().contains("work.marker"));
     }
 
-    private static void purges(ServerGateway primary) throws ServerException {
+    private static void assertPurgesBinaryLogs(ServerGateway primary) throws ServerException {
         primary.binaryLogs().flush();
         List<BinaryLogFile> files = primary.binaryLogs().list();
         String last = files.get(files.size() - 1).name();

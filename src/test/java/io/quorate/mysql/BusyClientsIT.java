@@ -28,21 +28,21 @@ class BusyClientsIT {
     private static final Duration MIN_AGE = Duration.ofSeconds(1);
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    private ServerLab lab;
+    private MySqlFixture fixture;
     private SandboxServer server;
 
     @BeforeAll
     void start() {
-        lab = new ServerLab();
-        lab.require(ServerDistribution.MYSQL_8_0);
-        server = lab.sandbox()
+        fixture = new MySqlFixture();
+        fixture.assumeAvailable(ServerDistribution.MYSQL_8_0);
+        server = fixture.sandbox()
                 .start(ServerSpec.of(ServerDistribution.MYSQL_8_0).with("performance-schema-max-metadata-locks=1000"));
         server.execute("CREATE DATABASE app", "CREATE TABLE app.t (id INT AUTO_INCREMENT PRIMARY KEY)");
     }
 
     @AfterAll
     void stop() {
-        lab.close();
+        fixture.close();
     }
 
     /** The server reads a lock and the state of its session at different moments. */
@@ -50,43 +50,43 @@ class BusyClientsIT {
     void aStatementThatEndsDuringTheCheckIsNotATableLock() throws Exception {
         AtomicBoolean isDone = new AtomicBoolean();
         List<CompletableFuture<Void>> writers = new ArrayList<>();
-        List<BusyClient> found = new ArrayList<>();
-        try (ServerGateway gateway = ServerLab.operating(server.key())) {
+        List<BusyClient> busyClients = new ArrayList<>();
+        try (ServerGateway gateway = MySqlFixture.operationsGateway(server.key())) {
             for (int i = 0; i < 4; i++) {
                 writers.add(CompletableFuture.runAsync(() -> writeUntil(isDone), task -> new Thread(task).start()));
             }
             for (int i = 0; i < 1500; i++) {
-                found.addAll(gateway.clients().busy(Duration.ofHours(1)));
+                busyClients.addAll(gateway.clients().busy(Duration.ofHours(1)));
             }
         } finally {
             isDone.set(true);
             writers.forEach(CompletableFuture::join);
         }
         assertThat(server.queryOne("SELECT id FROM app.t LIMIT 1")).isPresent();
-        assertThat(found).isEmpty();
+        assertThat(busyClients).isEmpty();
     }
 
     /** The server subtracts whole seconds, so 1 ms across the end of a second counts as 1 s. */
     @Test
     void aTransactionIsNeverReportedAsOlderThanItIs() throws Exception {
-        try (ServerGateway gateway = ServerLab.operating(server.key());
+        try (ServerGateway gateway = MySqlFixture.operationsGateway(server.key());
                 Connection connection = server.connect();
                 Statement statement = connection.createStatement()) {
             gateway.clients().busy(MIN_AGE);
             // Begin late in a second.
             statement.execute("DO SLEEP((1800000 - MICROSECOND(NOW(6))) % 1000000 / 1000000)");
-            long began = System.nanoTime();
+            long startNanos = System.nanoTime();
             statement.execute("BEGIN");
             statement.execute("INSERT INTO app.t VALUES ()");
 
             // InnoDB refreshes its transaction list only after 100 ms without a reader.
-            List<BusyClient> found = Awaitility.await()
+            List<BusyClient> busyClients = Awaitility.await()
                     .atMost(TIMEOUT)
                     .pollInterval(Duration.ofMillis(150))
                     .until(() -> gateway.clients().busy(MIN_AGE), clients -> !clients.isEmpty());
 
-            Duration age = Duration.ofNanos(System.nanoTime() - began);
-            assertThat(found).singleElement().satisfies(client -> {
+            Duration age = Duration.ofNanos(System.nanoTime() - startNanos);
+            assertThat(busyClients).singleElement().satisfies(client -> {
                 assertThat(client.activity()).isEqualTo(BusyClient.Activity.IDLE_TRANSACTION);
                 assertThat(client.since()).isGreaterThanOrEqualTo(MIN_AGE).isLessThanOrEqualTo(age);
             });
@@ -96,7 +96,7 @@ class BusyClientsIT {
 
     @Test
     void anIdleSessionWithAWriteLockIsFound() throws Exception {
-        try (ServerGateway gateway = ServerLab.operating(server.key());
+        try (ServerGateway gateway = MySqlFixture.operationsGateway(server.key());
                 Connection connection = server.connect();
                 Statement statement = connection.createStatement()) {
             statement.execute("LOCK TABLES app.t WRITE");

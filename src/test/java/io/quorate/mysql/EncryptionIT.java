@@ -36,7 +36,7 @@ class EncryptionIT {
     static Path folder;
 
     @SuppressWarnings("NullAway.Init") // set before the first test
-    private ServerLab lab;
+    private MySqlFixture fixture;
 
     @SuppressWarnings("NullAway.Init") // set before the first test
     private TestCertificates trustedCa;
@@ -46,8 +46,8 @@ class EncryptionIT {
 
     @BeforeAll
     void open() throws Exception {
-        lab = new ServerLab();
-        lab.require(ServerDistribution.MYSQL_8_0);
+        fixture = new MySqlFixture();
+        fixture.assumeAvailable(ServerDistribution.MYSQL_8_0);
         trustedCa = TestCertificates.create(folder.resolve("ours"), "ours")
                 .sign("server", "IP:127.0.0.1")
                 .sign("other", "DNS:db9.example.com")
@@ -64,7 +64,7 @@ class EncryptionIT {
     }
 
     private SandboxServer start(String certificate) {
-        return lab.sandbox()
+        return fixture.sandbox()
                 .start(ServerSpec.of(ServerDistribution.MYSQL_8_0)
                         .with(
                                 "ssl-ca=" + trustedCa.path("ca.pem"),
@@ -74,7 +74,7 @@ class EncryptionIT {
 
     @AfterAll
     void close() {
-        lab.close();
+        fixture.close();
     }
 
     @Test
@@ -88,16 +88,16 @@ class EncryptionIT {
         TestCertificates untrustedCa = TestCertificates.create(folder.resolve("theirs"), "theirs");
         Tls tls =
                 new Tls(Use.ALWAYS, Optional.of(untrustedCa.path("ca.pem")), Optional.empty(), Optional.empty(), false);
-        failsWith(Kind.TLS, () -> cipher("quorate", tls));
+        assertFailsWith(Kind.TLS, () -> cipher("quorate", tls));
     }
 
     @Test
     void refusesACertificateForAnotherHost() throws ServerException {
         try (SandboxServer other = start("other");
-                ServerGateway strict = ServerLab.probing(other.key(), ServerLab.withTls(tls(Use.ALWAYS)));
+                ServerGateway strict = MySqlFixture.probeGateway(other.key(), MySqlFixture.withTls(tls(Use.ALWAYS)));
                 ServerGateway unverified =
-                        ServerLab.probing(other.key(), ServerLab.withTls(unverifiedTls(Use.ALWAYS)))) {
-            failsWith(Kind.TLS, strict::probe);
+                        MySqlFixture.probeGateway(other.key(), MySqlFixture.withTls(unverifiedTls(Use.ALWAYS)))) {
+            assertFailsWith(Kind.TLS, strict::probe);
             assertThat(unverified.probe().key()).isEqualTo(other.key());
         }
     }
@@ -106,13 +106,13 @@ class EncryptionIT {
     void ifRequiredModeEncryptsOnlyWhenTheServerRequiresTls() throws Exception {
         assertThat(cipher("quorate", tls(Use.IF_REQUIRED))).isEmpty();
         assertThat(cipher("secure", tls(Use.IF_REQUIRED))).contains("AES");
-        failsWith(Kind.ACCESS_DENIED, () -> cipher("secure", tls(Use.NEVER)));
+        assertFailsWith(Kind.ACCESS_DENIED, () -> cipher("secure", tls(Use.NEVER)));
         try (Connection root = server.connect();
                 Statement statement = root.createStatement()) {
             statement.execute("SET GLOBAL require_secure_transport = ON");
             try {
                 assertThat(cipher("quorate", tls(Use.IF_REQUIRED))).contains("AES");
-                failsWith(Kind.ACCESS_DENIED, () -> cipher("quorate", tls(Use.NEVER)));
+                assertFailsWith(Kind.ACCESS_DENIED, () -> cipher("quorate", tls(Use.NEVER)));
             } finally {
                 statement.execute("SET GLOBAL require_secure_transport = OFF");
             }
@@ -121,11 +121,11 @@ class EncryptionIT {
 
     @Test
     void presentsAClientCertificate() throws Exception {
-        failsWith(Kind.ACCESS_DENIED, () -> cipher("certified", tls(Use.ALWAYS)));
+        assertFailsWith(Kind.ACCESS_DENIED, () -> cipher("certified", tls(Use.ALWAYS)));
         assertThat(cipher("certified", withKey(trustedCa.path("client-key.pem"))))
                 .contains("AES");
         assertThat(cipher("certified", withKey(trustedCa.asPkcs1("client")))).contains("AES");
-        failsWith(Kind.TLS, () -> cipher("certified", withKey(trustedCa.path("missing.pem"))));
+        assertFailsWith(Kind.TLS, () -> cipher("certified", withKey(trustedCa.path("missing.pem"))));
     }
 
     @Test
@@ -137,30 +137,32 @@ class EncryptionIT {
 
     @Test
     void alwaysModeRefusesAServerWithoutTls() throws ServerException {
-        try (SandboxServer plain = lab.sandbox()
+        try (SandboxServer plain = fixture.sandbox()
                         .start(ServerSpec.of(ServerDistribution.MYSQL_8_0).with("tls-version="));
-                ServerGateway strict = ServerLab.probing(plain.key(), ServerLab.withTls(tls(Use.ALWAYS)));
-                ServerGateway mixed = ServerLab.probing(plain.key(), ServerLab.withTls(tls(Use.IF_REQUIRED)))) {
-            failsWith(Kind.TLS, strict::probe);
-            assertThatCode(mixed::probe).doesNotThrowAnyException();
+                ServerGateway strict = MySqlFixture.probeGateway(plain.key(), MySqlFixture.withTls(tls(Use.ALWAYS)));
+                ServerGateway tlsIfRequired =
+                        MySqlFixture.probeGateway(plain.key(), MySqlFixture.withTls(tls(Use.IF_REQUIRED)))) {
+            assertFailsWith(Kind.TLS, strict::probe);
+            assertThatCode(tlsIfRequired::probe).doesNotThrowAnyException();
         }
     }
 
     @Test
     void encryptsToMariaDb() throws ServerException {
-        lab.require(ServerDistribution.MARIADB_11_4);
+        fixture.assumeAvailable(ServerDistribution.MARIADB_11_4);
         ServerSpec spec = ServerSpec.of(ServerDistribution.MARIADB_11_4)
                 .with(
                         "ssl=ON",
                         "ssl-ca=" + trustedCa.path("ca.pem"),
                         "ssl-cert=" + trustedCa.path("server.pem"),
                         "ssl-key=" + trustedCa.path("server-key.pem"));
-        try (SandboxServer mariaDb = lab.sandbox().start(spec);
-                ServerGateway strict = ServerLab.probing(mariaDb.key(), ServerLab.withTls(tls(Use.ALWAYS)));
-                ServerGateway mixed = ServerLab.probing(mariaDb.key(), ServerLab.withTls(tls(Use.IF_REQUIRED)))) {
+        try (SandboxServer mariaDb = fixture.sandbox().start(spec);
+                ServerGateway strict = MySqlFixture.probeGateway(mariaDb.key(), MySqlFixture.withTls(tls(Use.ALWAYS)));
+                ServerGateway tlsIfRequired =
+                        MySqlFixture.probeGateway(mariaDb.key(), MySqlFixture.withTls(tls(Use.IF_REQUIRED)))) {
             mariaDb.execute("ALTER USER quorate@'%' REQUIRE SSL");
             assertThat(strict.probe().version().isMariaDb()).isTrue();
-            assertThat(mixed.probe().version().isMariaDb()).isTrue();
+            assertThat(tlsIfRequired.probe().version().isMariaDb()).isTrue();
         }
     }
 
@@ -184,15 +186,15 @@ class EncryptionIT {
     /** Returns the TLS cipher of the probe's connection. Each account's password equals its user name. */
     private String cipher(String user, Tls tls) throws ServerException {
         MySqlSettings settings = MySqlSettings.withAccount(user, Secret.of(user))
-                .with(ServerLab.settings().names())
+                .with(MySqlFixture.settings().names())
                 .with(MySqlSettings.Probing.DEFAULT.with(Map.of(UserQuery.INSTANCE_ALIAS, CIPHER)))
                 .with(tls);
-        try (ServerGateway gateway = ServerLab.probing(server.key(), settings)) {
+        try (ServerGateway gateway = MySqlFixture.probeGateway(server.key(), settings)) {
             return gateway.probe().alias();
         }
     }
 
-    private static void failsWith(Kind kind, ThrowingCallable call) {
+    private static void assertFailsWith(Kind kind, ThrowingCallable call) {
         assertThatThrownBy(call)
                 .isInstanceOfSatisfying(
                         ServerException.class,

@@ -24,25 +24,25 @@ class GroupIT {
     private static final String GROUP = "aaaaaaaa-aaaa-aaaa-aaaa-aaaaaaaaaaaa";
 
     @SuppressWarnings("NullAway.Init") // set before the first test
-    private ServerLab lab;
+    private MySqlFixture fixture;
 
     @BeforeAll
     void open() {
-        lab = new ServerLab();
+        fixture = new MySqlFixture();
     }
 
     @AfterAll
     void close() {
-        lab.close();
+        fixture.close();
     }
 
     @Test
     void aSecondaryReportsTheGroupPrimaryAsItsUpstream() throws Exception {
-        lab.require(ServerDistribution.MYSQL_9);
+        fixture.assumeAvailable(ServerDistribution.MYSQL_9);
         try (SandboxServer first = start();
                 SandboxServer second = start();
-                ServerGateway primary = ServerLab.probing(first.key());
-                ServerGateway secondary = ServerLab.probing(second.key())) {
+                ServerGateway primary = MySqlFixture.probeGateway(first.key());
+                ServerGateway secondary = MySqlFixture.probeGateway(second.key())) {
             assertThat(primary.probe().group()).isEmpty();
             int firstPort = FreePort.take();
             int secondPort = FreePort.take();
@@ -71,7 +71,7 @@ class GroupIT {
 
     private SandboxServer start() {
         try {
-            return lab.sandbox()
+            return fixture.sandbox()
                     .start(ServerSpec.of(ServerDistribution.MYSQL_9).with("plugin-load-add=group_replication.so"));
         } catch (SandboxException e) {
             Assumptions.abort("group_replication.so cannot be loaded: " + e.getMessage());

@@ -57,7 +57,7 @@ class HarmlessMonitoringIT {
 
     @Test
     void aStalledServerCountsNoConnectErrorAndCanBeFencedAfterwards() throws ServerException {
-        ServerGateways gateways = new JdbcServerGateways(ServerLab.settings(), InstantSource.system());
+        ServerGateways gateways = new JdbcServerGateways(MySqlFixture.settings(), InstantSource.system());
         long aborted = status("Aborted_connects");
         long connections = status("Connections");
         server.pause();
@@ -83,8 +83,8 @@ class HarmlessMonitoringIT {
     @Test
     void aWrongPasswordAndAnUntrustedCertificateCauseFewFailedHandshakes() throws ServerException {
         long before = status("Ssl_accepts");
-        try (ServerGateway gateway =
-                ServerLab.probing(server.key(), MySqlSettings.withAccount(ServerLab.USER, Secret.of("wrong")))) {
+        try (ServerGateway gateway = MySqlFixture.probeGateway(
+                server.key(), MySqlSettings.withAccount(MySqlFixture.USER, Secret.of("wrong")))) {
             server.execute("SET GLOBAL max_connect_errors = 100");
             for (int i = 0; i < 30; i++) {
                 assertThatThrownBy(gateway::probe).isInstanceOf(ServerException.class);
@@ -102,7 +102,7 @@ class HarmlessMonitoringIT {
             try (Monitor monitor = new Monitor(new InstanceKey("127.0.0.1", link.port()), withLagQuery("SELECT 1"))) {
                 monitor.await(Observation::isLastCheckValid);
                 link.stall();
-                monitor.await(seen -> seen.failure().isPresent());
+                monitor.await(observation -> observation.failure().isPresent());
                 link.resume();
                 monitor.await(Observation::isLastCheckValid);
             }
@@ -114,7 +114,7 @@ class HarmlessMonitoringIT {
         for (String query : List.of(
                 "SELECT seconds FROM meta.beat", "SELECT seconds FROM meta.beat; BEGIN; SELECT * FROM meta.beat")) {
             server.execute("UPDATE meta.beat SET seconds = 1", "SET GLOBAL autocommit = 0");
-            try (ServerGateway gateway = ServerLab.probing(server.key(), withLagQuery(query))) {
+            try (ServerGateway gateway = MySqlFixture.probeGateway(server.key(), withLagQuery(query))) {
                 gateway.probe();
                 server.execute("UPDATE meta.beat SET seconds = 7", "COMMIT");
                 assertThat(gateway.probe().lag()).isEqualTo(ReplicationLag.ofSeconds(7));
@@ -128,29 +128,33 @@ class HarmlessMonitoringIT {
     }
 
     @Test
-    void aBlockedBinaryLogCostsOneConnectionAndShowsWaitingCommits() {
+    void probesReportWaitingCommitsAndBlockOnlyOneSessionIfTheBinlogIsLocked() {
         ExecutorService clients = Executors.newCachedThreadPool();
         ServerSpec spec = ServerSpec.of(ServerDistribution.MYSQL_8_4)
                 .with(
                         "plugin-load-add=semisync_master.so",
                         "rpl-semi-sync-master-enabled=ON",
                         "rpl-semi-sync-master-timeout=3600000");
-        try (SandboxServer locked = TestServers.sandbox(spec.distribution()).start(spec)) {
-            clients.execute(() -> runBlocked(locked, "CREATE DATABASE waits"));
-            Awaitility.await().atMost(TIMEOUT).until(() -> sessions(locked, "state LIKE '%semi-sync ACK%'") == 1);
-            clients.execute(() -> runBlocked(locked, "FLUSH BINARY LOGS"));
-            Awaitility.await().atMost(TIMEOUT).until(() -> sessions(locked, "info = 'FLUSH BINARY LOGS'") == 1);
-            try (Monitor monitor = new Monitor(locked.key(), ServerLab.settings())) {
-                Observation seen = monitor.await(Observation::isLastCheckValid);
-                assertThat(seen.instance().orElseThrow().semiSync().keepsCommitsWaiting())
+        try (SandboxServer blockedServer =
+                TestServers.sandbox(spec.distribution()).start(spec)) {
+            clients.execute(() -> runBlocked(blockedServer, "CREATE DATABASE waits"));
+            Awaitility.await()
+                    .atMost(TIMEOUT)
+                    .until(() -> sessions(blockedServer, "state LIKE '%semi-sync ACK%'") == 1);
+            clients.execute(() -> runBlocked(blockedServer, "FLUSH BINARY LOGS"));
+            Awaitility.await().atMost(TIMEOUT).until(() -> sessions(blockedServer, "info = 'FLUSH BINARY LOGS'") == 1);
+            try (Monitor monitor = new Monitor(blockedServer.key(), MySqlFixture.settings())) {
+                Observation observation = monitor.await(Observation::isLastCheckValid);
+                assertThat(observation.instance().orElseThrow().semiSync().keepsCommitsWaiting())
                         .isTrue();
-                monitor.await(
-                        later -> later.isLastCheckValid() && !later.lastSeen().equals(seen.lastSeen()));
-                assertThat(sessions(locked, "info LIKE 'SHOW BINARY LOG STATUS%'"))
+                monitor.await(laterObservation -> laterObservation.isLastCheckValid()
+                        && !laterObservation.lastSeen().equals(observation.lastSeen()));
+                assertThat(sessions(blockedServer, "info LIKE 'SHOW BINARY LOG STATUS%'"))
                         .isEqualTo(1);
 
-                locked.execute("SET GLOBAL rpl_semi_sync_master_enabled = OFF");
-                monitor.await(later -> !later.instance()
+                blockedServer.execute("SET GLOBAL rpl_semi_sync_master_enabled = OFF");
+                monitor.await(laterObservation -> !laterObservation
+                        .instance()
                         .orElseThrow()
                         .binaryLog()
                         .coordinates()
@@ -182,7 +186,7 @@ class HarmlessMonitoringIT {
     }
 
     private static MySqlSettings withLagQuery(String query) {
-        return ServerLab.settings().with(MySqlSettings.Probing.DEFAULT.with(Map.of(UserQuery.LAG, query)));
+        return MySqlFixture.settings().with(MySqlSettings.Probing.DEFAULT.with(Map.of(UserQuery.LAG, query)));
     }
 
     /** A primary's prober with the default timeouts. */
@@ -193,16 +197,16 @@ class HarmlessMonitoringIT {
         Monitor(InstanceKey key, MySqlSettings settings) {
             latest = new AtomicReference<>(Observation.unprobed(key));
             var defaults = io.quorate.probing.ProbeSettings.DEFAULT;
-            var frequent = new io.quorate.probing.ProbeSettings(
+            var frequentProbes = new io.quorate.probing.ProbeSettings(
                     Duration.ofMillis(500),
                     defaults.minPingPeriod(),
                     defaults.pingTimeout(),
                     defaults.probeTimeout(),
                     defaults.fastRetries());
             kit.spawn(Prober.create(
-                            ServerLab.probing(key, settings),
+                            MySqlFixture.probeGateway(key, settings),
                             latest::set,
-                            frequent,
+                            frequentProbes,
                             call -> new Thread(call).start(),
                             InstantSource.system()))
                     .tell(new Prober.SetSource(true));

@@ -38,20 +38,20 @@ class HindrancesIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @SuppressWarnings("NullAway.Init") // set before the first test
-    private ServerLab lab;
+    private MySqlFixture fixture;
 
     @BeforeAll
     void open() {
-        lab = new ServerLab();
+        fixture = new MySqlFixture();
     }
 
     @AfterAll
     void close() {
-        lab.close();
+        fixture.close();
     }
 
     private static Connection connect(SandboxServer server) throws SQLException {
-        return connect(server, ServerLab.USER);
+        return connect(server, MySqlFixture.USER);
     }
 
     /** The password equals the user name. */
@@ -65,18 +65,18 @@ class HindrancesIT {
      * use. Retries because the server still counts recently closed connections for a while.
      */
     private static List<Connection> exhaustConnections(SandboxServer server) {
-        int all =
+        int connectionLimit =
                 Integer.parseInt(server.queryOne("SELECT @@max_connections + 1").orElseThrow());
-        List<Connection> taken = new ArrayList<>();
+        List<Connection> openConnections = new ArrayList<>();
         Awaitility.await().atMost(TIMEOUT).until(() -> {
             try {
-                taken.add(connect(server));
+                openConnections.add(connect(server));
             } catch (SQLException full) {
                 assertThat(full.getErrorCode()).isEqualTo(1040);
             }
-            return taken.size() == all;
+            return openConnections.size() == connectionLimit;
         });
-        return taken;
+        return openConnections;
     }
 
     private ServerSpec withAdminInterface(ServerDistribution distribution) throws IOException {
@@ -89,23 +89,23 @@ class HindrancesIT {
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_0", "MARIADB_11_4"})
     void probesAServerAtMaxConnectionsThroughItsAdminInterface(ServerDistribution distribution) throws Exception {
-        lab.require(distribution);
-        try (SandboxServer server = lab.sandbox().start(withAdminInterface(distribution));
-                ServerGateway knownGateway = ServerLab.probing(server.key());
-                ServerGateway newGateway = ServerLab.probing(server.key())) {
+        fixture.assumeAvailable(distribution);
+        try (SandboxServer server = fixture.sandbox().start(withAdminInterface(distribution));
+                ServerGateway knownGateway = MySqlFixture.probeGateway(server.key());
+                ServerGateway newGateway = MySqlFixture.probeGateway(server.key())) {
             if (!distribution.isMariaDb()) {
                 server.execute("GRANT SERVICE_CONNECTION_ADMIN ON *.* TO 'quorate'@'%'");
             }
             assertThat(knownGateway.probe().hindrances().refusesClients()).isFalse();
             knownGateway.close();
-            List<Connection> taken = exhaustConnections(server);
+            List<Connection> openConnections = exhaustConnections(server);
             try {
                 ServerException refused = catchThrowableOfType(ServerException.class, newGateway::probe);
                 assertThat(refused.failure().kind()).isEqualTo(Kind.TOO_MANY_CONNECTIONS);
-                Instance seen = knownGateway.probe();
-                assertThat(seen.hindrances().refusesClients()).isTrue();
+                Instance instance = knownGateway.probe();
+                assertThat(instance.hindrances().refusesClients()).isTrue();
             } finally {
-                for (Connection connection : taken) {
+                for (Connection connection : openConnections) {
                     connection.close();
                 }
             }
@@ -119,9 +119,9 @@ class HindrancesIT {
     @Test
     void offlineModeDisconnectsAndRefusesClients() throws Exception {
         ServerDistribution distribution = ServerDistribution.MYSQL_8_0;
-        lab.require(distribution);
-        try (SandboxServer server = lab.sandbox().start(distribution);
-                ServerGateway gateway = ServerLab.operating(server.key())) {
+        fixture.assumeAvailable(distribution);
+        try (SandboxServer server = fixture.sandbox().start(distribution);
+                ServerGateway gateway = MySqlFixture.operationsGateway(server.key())) {
             server.execute("CREATE USER app@'%' IDENTIFIED WITH mysql_native_password BY 'app'");
             try (Connection client = connect(server, "app")) {
                 gateway.clients().setOfflineMode(true);
@@ -138,11 +138,11 @@ class HindrancesIT {
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_0", "MARIADB_11_4"})
     void detectsAnApplierThatWaitsForALock(ServerDistribution distribution) throws Exception {
-        lab.require(distribution);
+        fixture.assumeAvailable(distribution);
         try (SandboxTopology servers =
-                        lab.sandbox().topology(distribution).replicas(1).start();
+                        fixture.sandbox().topology(distribution).replicas(1).start();
                 ServerGateway gateway =
-                        ServerLab.probing(servers.server("replica1").key())) {
+                        MySqlFixture.probeGateway(servers.server("replica1").key())) {
             SandboxServer primary = servers.primary();
             SandboxServer replica = servers.server("replica1");
             primary.execute(
@@ -159,12 +159,12 @@ class HindrancesIT {
                 lock.execute("LOCK TABLES app.t READ");
                 primary.execute("INSERT INTO app.t VALUES (1)");
                 Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> {
-                    Instance seen = gateway.probe();
-                    assertThat(seen.isReplicating()).isTrue();
-                    assertThat(seen.hindrances().appliersWaitFor()).startsWith("Waiting for ");
+                    Instance instance = gateway.probe();
+                    assertThat(instance.isReplicating()).isTrue();
+                    assertThat(instance.hindrances().appliersWaitFor()).startsWith("Waiting for ");
                 });
                 assertThat(gateway.clients().blockage(true)).contains(Blockage.APPLIER_WAITING);
-                try (ServerGateway fresh = ServerLab.probing(replica.key())) {
+                try (ServerGateway fresh = MySqlFixture.probeGateway(replica.key())) {
                     assertThat(fresh.probe().hindrances().appliersWaitFor())
                             .as("the first probe that sees the backlog")
                             .isNotEmpty();

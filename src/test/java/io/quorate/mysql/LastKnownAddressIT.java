@@ -27,7 +27,7 @@ class LastKnownAddressIT {
 
     private volatile boolean resolves = true;
 
-    private final NameService names = new NameService() {
+    private final NameService nameService = new NameService() {
         @Override
         public String canonicalName(String host, Duration timeout) {
             return host;
@@ -44,14 +44,16 @@ class LastKnownAddressIT {
 
     @Test
     void theLastKnownAddressDistinguishesADnsOutageFromADeadServer() throws Exception {
-        try (ServerLab lab = new ServerLab()) {
-            lab.require(ServerDistribution.MYSQL_8_0);
-            SandboxServer server =
-                    lab.sandbox().topology(ServerDistribution.MYSQL_8_0).start().primary();
+        try (MySqlFixture fixture = new MySqlFixture()) {
+            fixture.assumeAvailable(ServerDistribution.MYSQL_8_0);
+            SandboxServer server = fixture.sandbox()
+                    .topology(ServerDistribution.MYSQL_8_0)
+                    .start()
+                    .primary();
             InstanceKey key = new InstanceKey("db1.invalid", server.port());
-            JdbcServerGateways running = node();
+            JdbcServerGateways running = newGateways();
             LastKnownServer stored = running.remember(probe(running, key), Instant.EPOCH);
-            JdbcServerGateways restarted = node();
+            JdbcServerGateways restarted = newGateways();
             restarted.restore(stored);
 
             resolves = false;
@@ -60,7 +62,7 @@ class LastKnownAddressIT {
             assertThat(probe(restarted, key).serverUuid())
                     .isEqualTo(stored.identity().id());
             assertThat(running.isUnresolved(key)).isTrue();
-            assertFails(node(), key, ProbeFailure.Kind.UNKNOWN_HOST);
+            assertFails(newGateways(), key, ProbeFailure.Kind.UNKNOWN_HOST);
 
             server.kill();
             assertFails(running, key, ProbeFailure.Kind.REFUSED);
@@ -75,13 +77,13 @@ class LastKnownAddressIT {
         }
     }
 
-    private JdbcServerGateways node() {
-        MySqlSettings settings = ServerLab.settings();
+    private JdbcServerGateways newGateways() {
+        MySqlSettings settings = MySqlFixture.settings();
         return new JdbcServerGateways(
                 settings,
                 key -> List.of(new Accounts.Account(settings.user(), settings.password())),
                 Map::of,
-                names,
+                nameService,
                 InstantSource.system());
     }
 

@@ -35,23 +35,23 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ProbeIT {
 
     @SuppressWarnings("NullAway.Init") // set before the first test
-    private ServerLab lab;
+    private MySqlFixture fixture;
 
     @BeforeAll
     void open() {
-        lab = new ServerLab();
+        fixture = new MySqlFixture();
     }
 
     @AfterAll
     void close() {
-        lab.close();
+        fixture.close();
     }
 
     @ParameterizedTest
     @EnumSource
     void fillsAllFieldsOfAChain(ServerDistribution distribution) throws Exception {
-        lab.require(distribution);
-        try (SandboxTopology topology = lab.sandbox()
+        fixture.assumeAvailable(distribution);
+        try (SandboxTopology topology = fixture.sandbox()
                 .topology(distribution)
                 .replica(ReplicaSpec.named("middle"))
                 .replica(ReplicaSpec.named("last").below("middle"))
@@ -76,8 +76,8 @@ class ProbeIT {
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_5_7", "MYSQL_8_0", "MARIADB_11_4"})
     void findsReplicasWithoutReportHost(ServerDistribution distribution) throws Exception {
-        lab.require(distribution);
-        try (SandboxTopology topology = lab.sandbox()
+        fixture.assumeAvailable(distribution);
+        try (SandboxTopology topology = fixture.sandbox()
                 .topology(distribution)
                 .replica(ReplicaSpec.named("nameless").with("report-host="))
                 .replica(ReplicaSpec.named("named"))
@@ -94,11 +94,11 @@ class ProbeIT {
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_0", "MARIADB_11_4"})
     void identifiesServersByTheirOwnHostname(ServerDistribution distribution) throws Exception {
-        lab.require(distribution);
-        MySqlSettings settings = MySqlSettings.withAccount(ServerLab.USER, Secret.of(ServerLab.PASSWORD));
+        fixture.assumeAvailable(distribution);
+        MySqlSettings settings = MySqlSettings.withAccount(MySqlFixture.USER, Secret.of(MySqlFixture.PASSWORD));
         JdbcServerGateways gateways = new JdbcServerGateways(settings, InstantSource.system());
         try (SandboxTopology topology =
-                        lab.sandbox().topology(distribution).replicas(1).start();
+                        fixture.sandbox().topology(distribution).replicas(1).start();
                 ServerGateway primaryGateway =
                         gateways.forProbing(topology.primary().key());
                 ServerGateway replicaGateway =
@@ -178,8 +178,8 @@ class ProbeIT {
 
     private static void assertDetectsStoppedIoThread(SandboxServer server, ServerDistribution distribution)
             throws ServerException {
-        String word = TestServers.refusesLegacyKeywords(distribution) ? "REPLICA" : "SLAVE";
-        server.execute("STOP " + word + " IO_THREAD");
+        String replicaKeyword = TestServers.refusesLegacyKeywords(distribution) ? "REPLICA" : "SLAVE";
+        server.execute("STOP " + replicaKeyword + " IO_THREAD");
         ReplicationChannel channel = probe(server).channel().orElseThrow();
         assertThat(channel.ioThread()).isEqualTo(ThreadState.STOPPED);
         assertThat(channel.sqlThread()).isEqualTo(ThreadState.RUNNING);
@@ -189,16 +189,16 @@ class ProbeIT {
 
     /** Counts round trips on the wire. All user queries together add one. */
     private static void assertRoundTrips(SandboxServer server) throws IOException, ServerException {
-        assertThat(roundTrips(server, ServerLab.settings())).isEqualTo(1);
+        assertThat(roundTrips(server, MySqlFixture.settings())).isEqualTo(1);
         Map<UserQuery, String> queries = new EnumMap<>(UserQuery.class);
         for (UserQuery userQuery : UserQuery.values()) {
             queries.put(userQuery, "SELECT '1' AS answer;");
         }
         queries.put(UserQuery.PROMOTION_RULE, "SELECT 'prefer_not'");
         queries.put(UserQuery.DATA_CENTER, "SELECT 'dc1' -- where it stands");
-        MySqlSettings settings = ServerLab.settings().with(MySqlSettings.Probing.DEFAULT.with(queries));
+        MySqlSettings settings = MySqlFixture.settings().with(MySqlSettings.Probing.DEFAULT.with(queries));
         assertThat(roundTrips(server, settings)).isEqualTo(2);
-        try (ServerGateway gateway = ServerLab.probing(server.key(), settings)) {
+        try (ServerGateway gateway = MySqlFixture.probeGateway(server.key(), settings)) {
             Instance instance = gateway.probe();
             assertThat(instance.place().dataCenter()).isEqualTo("dc1");
             assertThat(instance.promotionRule()).contains(PromotionRule.PREFER_NOT);
@@ -211,7 +211,8 @@ class ProbeIT {
 
     private static int roundTrips(SandboxServer server, MySqlSettings settings) throws IOException, ServerException {
         try (RoundTripCountingProxy link = new RoundTripCountingProxy(server.port());
-                ServerGateway gateway = ServerLab.probing(new InstanceKey("127.0.0.1", link.port()), settings)) {
+                ServerGateway gateway =
+                        MySqlFixture.probeGateway(new InstanceKey("127.0.0.1", link.port()), settings)) {
             gateway.probe();
             gateway.probe();
             int before = link.roundTrips();
@@ -221,7 +222,7 @@ class ProbeIT {
     }
 
     private static Instance probe(SandboxServer server) throws ServerException {
-        try (ServerGateway gateway = ServerLab.probing(server.key())) {
+        try (ServerGateway gateway = MySqlFixture.probeGateway(server.key())) {
             return gateway.probe();
         }
     }

@@ -81,7 +81,7 @@ class RepairDialectTest {
     }
 
     @Test
-    void skipSetsAndResetsDefaultMasterConnectionOnMariaDb() {
+    void skippingOnANamedMariaDbChannelSetsAndResetsDefaultMasterConnection() {
         assertThat(dialect("8.0.31").skipNext("")).containsExactly("SET GLOBAL sql_slave_skip_counter = 1");
         assertThat(dialect("9.7.4").skipNext("")).containsExactly("SET GLOBAL sql_replica_skip_counter = 1");
         assertThat(dialect("11.4.5-MariaDB").skipNext("")).containsExactly("SET GLOBAL sql_slave_skip_counter = 1");

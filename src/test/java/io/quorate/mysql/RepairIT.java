@@ -47,55 +47,55 @@ class RepairIT {
     private static final Object[] LOGIN_ERRORS = {1045, 1524, 2061};
 
     @SuppressWarnings("NullAway.Init") // set before the first test
-    private ServerLab lab;
+    private MySqlFixture fixture;
 
     @BeforeAll
     void open() {
-        lab = new ServerLab();
+        fixture = new MySqlFixture();
     }
 
     @AfterAll
     void close() {
-        lab.close();
+        fixture.close();
     }
 
     @ParameterizedTest
     @EnumSource
     void repairsAReplica(ServerDistribution distribution) throws Exception {
-        lab.require(distribution);
+        fixture.assumeAvailable(distribution);
         try (SandboxTopology topology =
-                        lab.sandbox().topology(distribution).replicas(1).start();
-                ServerGateway replica =
-                        ServerLab.operating(topology.server("replica1").key())) {
+                        fixture.sandbox().topology(distribution).replicas(1).start();
+                ServerGateway replica = MySqlFixture.operationsGateway(
+                        topology.server("replica1").key())) {
             SandboxServer primary = topology.primary();
-            SandboxServer broken = topology.server("replica1");
+            SandboxServer replicaServer = topology.server("replica1");
             primary.execute("CREATE DATABASE work", "CREATE TABLE work.t (id INT PRIMARY KEY)");
             awaitCaughtUp(primary, replica);
             assertThat(replica.history().failingTransaction("")).isEmpty();
             if (!distribution.isMariaDb()) {
-                commitErrantTransactions(broken);
+                commitErrantTransactions(replicaServer);
             }
-            skipsTheFailingTransaction(primary, broken, replica, workers(distribution, 0));
-            skipsTheFailingTransaction(primary, broken, replica, workers(distribution, 4));
-            setsTheDelay(replica, distribution);
-            changesTheAccount(replica, distribution);
-            killsAQuery(broken, replica);
+            assertSkipsTheFailingTransaction(primary, replicaServer, replica, setWorkersSql(distribution, 0));
+            assertSkipsTheFailingTransaction(primary, replicaServer, replica, setWorkersSql(distribution, 4));
+            assertSetsTheDelay(replica, distribution);
+            assertChangesTheAccount(replica, distribution);
+            assertKillsAQuery(replicaServer, replica);
             if (!distribution.isMariaDb()) {
-                resetsGtidHistory(replica);
+                assertResetsGtidHistory(replica);
             }
         }
     }
 
-    private static String workers(ServerDistribution distribution, int count) {
-        boolean isNew = TestServers.refusesLegacyKeywords(distribution);
-        String name = isNew ? "replica_parallel_workers" : "slave_parallel_workers";
-        int effectiveCount = isNew ? Math.max(1, count) : count;
+    private static String setWorkersSql(ServerDistribution distribution, int count) {
+        boolean usesReplicaKeywords = TestServers.refusesLegacyKeywords(distribution);
+        String name = usesReplicaKeywords ? "replica_parallel_workers" : "slave_parallel_workers";
+        int effectiveCount = usesReplicaKeywords ? Math.max(1, count) : count;
         return "SET GLOBAL " + name + " = " + effectiveCount;
     }
 
-    private static void commitErrantTransactions(SandboxServer broken) {
+    private static void commitErrantTransactions(SandboxServer replicaServer) {
         for (int i = 1; i <= 3; i++) {
-            broken.execute(
+            replicaServer.execute(
                     "SET SESSION GTID_NEXT = '" + ERRANT_GTIDS.replace("1-3", String.valueOf(i)) + "'",
                     "BEGIN",
                     "COMMIT",
@@ -103,14 +103,16 @@ class RepairIT {
         }
     }
 
-    private static void skipsTheFailingTransaction(
-            SandboxServer primary, SandboxServer broken, ServerGateway replica, String workers) throws Exception {
+    private static void assertSkipsTheFailingTransaction(
+            SandboxServer primary, SandboxServer replicaServer, ServerGateway replica, String setWorkersSql)
+            throws Exception {
         replica.stopReplication("", ReplicationThreads.BOTH);
-        broken.execute(workers);
+        replicaServer.execute(setWorkersSql);
         long id = Long.parseLong(primary.queryOne("SELECT COUNT(*) FROM work.t").orElseThrow()) + 1;
-        String setReadOnly =
-                broken.distribution().isMariaDb() ? "SET GLOBAL read_only = 1" : "SET GLOBAL super_read_only = 1";
-        broken.execute(
+        String setReadOnly = replicaServer.distribution().isMariaDb()
+                ? "SET GLOBAL read_only = 1"
+                : "SET GLOBAL super_read_only = 1";
+        replicaServer.execute(
                 setReadOnly.replace("= 1", "= 0"),
                 "SET SESSION sql_log_bin = 0",
                 "INSERT INTO work.t VALUES (" + id + ")",
@@ -122,10 +124,10 @@ class RepairIT {
                 .until(() -> replica.history().failingTransaction("").isPresent());
         FailingTransaction failing = replica.history().failingTransaction("").orElseThrow();
         assertThat(failing.errorNumber()).isIn(1062, 1032);
-        if (broken.distribution().isMariaDb()) {
+        if (replicaServer.distribution().isMariaDb()) {
             assertThat(failing.gtid()).isEmpty();
             replica.stopReplication("", ReplicationThreads.BOTH);
-            skipNextAsRoot(broken, replica);
+            skipNextAsRoot(replicaServer, replica);
             replica.startReplication("", ReplicationThreads.BOTH);
         } else {
             replica.history().injectEmpty(failing.gtid().orElseThrow());
@@ -133,35 +135,36 @@ class RepairIT {
         }
         awaitCaughtUp(primary, replica);
         assertThat(replica.history().failingTransaction("")).isEmpty();
-        assertThat(broken.queryOne("SELECT COUNT(*) FROM work.t"))
+        assertThat(replicaServer.queryOne("SELECT COUNT(*) FROM work.t"))
                 .isEqualTo(primary.queryOne("SELECT COUNT(*) FROM work.t"));
     }
 
     /** Skipping is the only operation that needs SUPER on MariaDB, and the recommended account lacks it. */
-    private static void skipNextAsRoot(SandboxServer broken, ServerGateway replica) throws ServerException {
+    private static void skipNextAsRoot(SandboxServer replicaServer, ServerGateway replica) throws ServerException {
         assertThatThrownBy(() -> replica.history().skipNext(""))
                 .isInstanceOfSatisfying(
                         ServerException.class, e -> assertThat(e.errorNumber()).isEqualTo(1227));
         JdbcServerGateways asRoot =
                 new JdbcServerGateways(MySqlSettings.withAccount("root", Secret.NONE), InstantSource.system());
-        try (ServerGateway root = asRoot.forOperations(broken.key())) {
+        try (ServerGateway root = asRoot.forOperations(replicaServer.key())) {
             root.history().skipNext("");
         }
     }
 
-    private static void setsTheDelay(ServerGateway replica, ServerDistribution distribution) throws ServerException {
-        ReplicationThreads needed = distribution.isMariaDb() ? ReplicationThreads.BOTH : ReplicationThreads.SQL;
+    private static void assertSetsTheDelay(ServerGateway replica, ServerDistribution distribution)
+            throws ServerException {
+        ReplicationThreads threadsToStop = distribution.isMariaDb() ? ReplicationThreads.BOTH : ReplicationThreads.SQL;
         assertThatThrownBy(() -> replica.channelSettings().setDelay("", Duration.ofHours(1)))
                 .isInstanceOf(ServerException.class);
-        replica.stopReplication("", needed);
+        replica.stopReplication("", threadsToStop);
         replica.channelSettings().setDelay("", Duration.ofHours(1));
         assertThat(channel(replica).configuredDelay()).isEqualTo(Duration.ofHours(1));
         replica.channelSettings().setDelay("", Duration.ZERO);
-        replica.startReplication("", needed);
+        replica.startReplication("", threadsToStop);
         assertThat(channel(replica).configuredDelay()).isZero();
     }
 
-    private static void changesTheAccount(ServerGateway replica, ServerDistribution distribution)
+    private static void assertChangesTheAccount(ServerGateway replica, ServerDistribution distribution)
             throws ServerException {
         ReplicationCredentials validCredentials = ReplicationCredentials.of("repl", Secret.of("repl"));
         if (distribution.isMariaDb()) {
@@ -183,11 +186,11 @@ class RepairIT {
         Awaitility.await().atMost(TIMEOUT).until(() -> channel(replica).isReplicating());
     }
 
-    private static void killsAQuery(SandboxServer server, ServerGateway replica) throws Exception {
+    private static void assertKillsAQuery(SandboxServer server, ServerGateway replica) throws Exception {
         try (Connection connection = connectAsUser(server);
                 Statement statement = connection.createStatement()) {
             long id = connection.unwrap(JdbcConnection.class).getId();
-            CompletableFuture<Boolean> sleeping = CompletableFuture.supplyAsync(() -> sleep(statement));
+            CompletableFuture<Boolean> sleeping = CompletableFuture.supplyAsync(() -> sleepsToCompletion(statement));
             Awaitility.await()
                     .atMost(TIMEOUT)
                     .until(() -> server.queryOne("SELECT COUNT(*) FROM information_schema.processlist WHERE id = " + id
@@ -204,12 +207,12 @@ class RepairIT {
     private static Connection connectAsUser(SandboxServer server) throws SQLException {
         return DriverManager.getConnection(
                 "jdbc:mysql://127.0.0.1:" + server.port() + "/?allowPublicKeyRetrieval=true&sslMode=DISABLED",
-                ServerLab.USER,
-                ServerLab.PASSWORD);
+                MySqlFixture.USER,
+                MySqlFixture.PASSWORD);
     }
 
     /** An interrupted SLEEP returns 1 or fails with an error, depending on the server. */
-    private static boolean sleep(Statement statement) {
+    private static boolean sleepsToCompletion(Statement statement) {
         try (ResultSet rows = statement.executeQuery("SELECT SLEEP(600)")) {
             return rows.next() && rows.getInt(1) == 0;
         } catch (SQLException interrupted) {
@@ -217,22 +220,23 @@ class RepairIT {
         }
     }
 
-    private static void resetsGtidHistory(ServerGateway replica) throws ServerException {
+    private static void assertResetsGtidHistory(ServerGateway replica) throws ServerException {
         replica.stopReplication("", ReplicationThreads.BOTH);
         GtidSet executed = replica.readStatus().executed().orElseThrow();
-        GtidSet kept = executed.subtract(GtidSet.parse(ERRANT_GTIDS));
-        assertThat(kept).isNotEqualTo(executed);
+        GtidSet withoutErrantGtids = executed.subtract(GtidSet.parse(ERRANT_GTIDS));
+        assertThat(withoutErrantGtids).isNotEqualTo(executed);
         replica.history().reset();
         assertThat(replica.readStatus().executed().orElseThrow().isEmpty()).isTrue();
-        replica.history().setPurged(kept);
-        assertThat(replica.readStatus().executed()).contains(kept);
+        replica.history().setPurged(withoutErrantGtids);
+        assertThat(replica.readStatus().executed()).contains(withoutErrantGtids);
         replica.startReplication("", ReplicationThreads.BOTH);
         Awaitility.await().atMost(TIMEOUT).until(() -> channel(replica).isReplicating());
-        assertThat(replica.readStatus().executed().orElseThrow().contains(kept)).isTrue();
+        assertThat(replica.readStatus().executed().orElseThrow().contains(withoutErrantGtids))
+                .isTrue();
     }
 
     private static void awaitCaughtUp(SandboxServer primary, ServerGateway replica) throws ServerException {
-        try (ServerGateway gateway = ServerLab.probing(primary.key())) {
+        try (ServerGateway gateway = MySqlFixture.probeGateway(primary.key())) {
             GtidSet executed = gateway.readStatus().executed().orElseThrow();
             assertThat(replica.awaitExecuted(executed, TIMEOUT)).isTrue();
         }

@@ -23,7 +23,7 @@ final class RoundTripCountingProxy implements AutoCloseable {
     RoundTripCountingProxy(int target) throws IOException {
         this.target = target;
         this.listener = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
-        daemon(this::acceptAll);
+        startDaemon(this::acceptAll);
     }
 
     int port() {
@@ -39,8 +39,8 @@ final class RoundTripCountingProxy implements AutoCloseable {
             while (true) {
                 Socket client = listener.accept();
                 Socket server = new Socket(InetAddress.getLoopbackAddress(), target);
-                daemon(() -> copy(client, server, true));
-                daemon(() -> copy(server, client, false));
+                startDaemon(() -> copy(client, server, true));
+                startDaemon(() -> copy(server, client, false));
             }
         } catch (IOException e) {
             // Closed: the test is over.
@@ -70,7 +70,7 @@ final class RoundTripCountingProxy implements AutoCloseable {
         }
     }
 
-    private static void daemon(Runnable task) {
+    private static void startDaemon(Runnable task) {
         Thread thread = new Thread(task, "counting-link");
         thread.setDaemon(true);
         thread.start();

@@ -22,36 +22,38 @@ import org.junit.jupiter.api.TestInstance;
 class SemiSyncIT {
 
     @SuppressWarnings("NullAway.Init") // set before the first test
-    private ServerLab lab;
+    private MySqlFixture fixture;
 
     @BeforeAll
     void open() {
-        lab = new ServerLab();
+        fixture = new MySqlFixture();
     }
 
     @AfterAll
     void close() {
-        lab.close();
+        fixture.close();
     }
 
     @Test
     void readsAndSwitchesSemiSyncBySourceAndReplicaVariables() throws ServerException {
-        lab.require(ServerDistribution.MYSQL_9);
-        try (SandboxTopology topology =
-                lab.sandbox().topology(ServerDistribution.MYSQL_9).replicas(1).start()) {
+        fixture.assumeAvailable(ServerDistribution.MYSQL_9);
+        try (SandboxTopology topology = fixture.sandbox()
+                .topology(ServerDistribution.MYSQL_9)
+                .replicas(1)
+                .start()) {
             SandboxServer primary = topology.primary();
             SandboxServer replica = topology.server("replica1");
-            try (ServerGateway gateway = ServerLab.operating(primary.key())) {
+            try (ServerGateway gateway = MySqlFixture.operationsGateway(primary.key())) {
                 assertThat(gateway.probe().semiSync()).isEqualTo(SemiSync.NONE);
                 assertThatThrownBy(() -> gateway.setSemiSyncSource(true))
                         .isInstanceOfSatisfying(
                                 ServerException.class,
                                 e -> assertThat(e.errorNumber()).isEqualTo(1193));
                 gateway.setSemiSyncSource(false);
-                install(primary);
+                installPlugins(primary);
                 replica.execute("SET GLOBAL super_read_only = 0");
-                install(replica);
-                switchesOnAndOff(gateway, replica);
+                installPlugins(replica);
+                assertSwitchesSemiSyncOnAndOff(gateway, replica);
             }
         }
     }
@@ -59,16 +61,18 @@ class SemiSyncIT {
     @Test
     void readsAndSwitchesSemiSyncByMasterAndSlaveVariables() throws ServerException {
         ServerDistribution version = ServerDistribution.MARIADB_11_4;
-        lab.require(version);
+        fixture.assumeAvailable(version);
         try (SandboxTopology topology =
-                        lab.sandbox().topology(version).replicas(1).start();
-                ServerGateway gateway = ServerLab.operating(topology.primary().key())) {
-            switchesOnAndOff(gateway, topology.server("replica1"));
+                        fixture.sandbox().topology(version).replicas(1).start();
+                ServerGateway gateway =
+                        MySqlFixture.operationsGateway(topology.primary().key())) {
+            assertSwitchesSemiSyncOnAndOff(gateway, topology.server("replica1"));
         }
     }
 
-    private static void switchesOnAndOff(ServerGateway primary, SandboxServer server) throws ServerException {
-        try (ServerGateway replica = ServerLab.operating(server.key())) {
+    private static void assertSwitchesSemiSyncOnAndOff(ServerGateway primary, SandboxServer server)
+            throws ServerException {
+        try (ServerGateway replica = MySqlFixture.operationsGateway(server.key())) {
             primary.setSemiSyncSource(true);
             replica.setSemiSyncReplica(true);
             replica.stopReplication("", ReplicationThreads.IO);
@@ -93,7 +97,7 @@ class SemiSyncIT {
         }
     }
 
-    private static void install(SandboxServer server) {
+    private static void installPlugins(SandboxServer server) {
         try {
             server.execute(
                     "INSTALL PLUGIN rpl_semi_sync_source SONAME 'semisync_source.so'",

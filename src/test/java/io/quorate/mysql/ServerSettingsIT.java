@@ -15,9 +15,10 @@ class ServerSettingsIT {
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_5_7", "MYSQL_8_4", "MARIADB_11_4"})
     void probeReadsSettingsAndTheTransactionsThatSurvivedARestart(ServerDistribution distribution) throws Exception {
-        try (ServerLab lab = new ServerLab()) {
-            lab.require(distribution);
-            try (SandboxTopology topology = lab.sandbox().topology(distribution).start()) {
+        try (MySqlFixture fixture = new MySqlFixture()) {
+            fixture.assumeAvailable(distribution);
+            try (SandboxTopology topology =
+                    fixture.sandbox().topology(distribution).start()) {
                 SandboxServer server = topology.primary();
                 server.execute("CREATE DATABASE before_restart");
                 Instance before = probe(server);
@@ -43,7 +44,7 @@ class ServerSettingsIT {
     }
 
     private static Instance probe(SandboxServer server) throws Exception {
-        try (ServerGateway gateway = ServerLab.probing(server.key())) {
+        try (ServerGateway gateway = MySqlFixture.probeGateway(server.key())) {
             return gateway.probe();
         }
     }

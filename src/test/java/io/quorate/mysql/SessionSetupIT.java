@@ -32,7 +32,7 @@ class SessionSetupIT {
 
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_0", "MARIADB_11_4"})
-    void globalVariablesChangeNoResult(ServerDistribution distribution) throws Exception {
+    void unusualGlobalVariablesDoNotChangeResults(ServerDistribution distribution) throws Exception {
         try (SandboxTopology servers =
                         TestServers.topology(distribution).replicas(1).start();
                 Connection client = servers.primary().connect();
@@ -43,16 +43,16 @@ class SessionSetupIT {
                     "GRANT CREATE, SELECT, INSERT, UPDATE ON probe.* TO quorate@'%'",
                     "CREATE DATABASE app", "CREATE TABLE app.t (id INT PRIMARY KEY)");
             servers.awaitCaughtUp(TIMEOUT);
-            Instance stockPrimary = probe(primary, ServerLab.settings());
-            Instance stockReplica = probe(replica, ServerLab.settings());
+            Instance primaryWithDefaults = probe(primary, MySqlFixture.settings());
+            Instance replicaWithDefaults = probe(replica, MySqlFixture.settings());
             servers.servers().forEach(UnusualGlobals::apply);
 
-            assertSame(probe(primary, ServerLab.settings()), stockPrimary);
-            assertSame(probe(replica, ServerLab.settings()), stockReplica);
+            assertSame(probe(primary, MySqlFixture.settings()), primaryWithDefaults);
+            assertSame(probe(replica, MySqlFixture.settings()), replicaWithDefaults);
             application.execute("BEGIN");
             application.execute("INSERT INTO app.t VALUES (1)");
-            try (ServerGateway onPrimary = ServerLab.operating(primary.key());
-                    ServerGateway onReplica = ServerLab.operating(replica.key())) {
+            try (ServerGateway onPrimary = MySqlFixture.operationsGateway(primary.key());
+                    ServerGateway onReplica = MySqlFixture.operationsGateway(replica.key())) {
                 assertThat(onPrimary.clients().busy(Duration.ofHours(1))).isEmpty();
                 onReplica.stopReplication("", ReplicationThreads.BOTH);
                 application.execute("COMMIT");
@@ -67,30 +67,30 @@ class SessionSetupIT {
 
             UnusualGlobals.applyAll(primary);
             try (WriteProbeConnection probeConnection = new JdbcServerGateways(
-                            ServerLab.settings(), InstantSource.system())
+                            MySqlFixture.settings(), InstantSource.system())
                     .forWriteProbe(
                             primary.key(), WriteProbeTable.parse("probe.writes").orElseThrow(), TIMEOUT)) {
                 assertThat(probeConnection.attempt(Instant.now()).result()).isEqualTo(WriteCheckResult.Result.WRITTEN);
             }
             primary.execute("SET GLOBAL sql_select_limit = 0", "SET GLOBAL init_connect = DEFAULT");
-            assertThat(probe(primary, ServerLab.settings()).replicas()).isEqualTo(stockPrimary.replicas());
+            assertThat(probe(primary, MySqlFixture.settings()).replicas()).isEqualTo(primaryWithDefaults.replicas());
         }
     }
 
     @Tag("long")
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_5_7", "MYSQL_8_4", "MYSQL_9", "MARIADB_10_11"})
-    void globalVariablesChangeNoResultOnOtherVersions(ServerDistribution distribution) throws Exception {
-        globalVariablesChangeNoResult(distribution);
+    void unusualGlobalVariablesDoNotChangeResultsOnOtherVersions(ServerDistribution distribution) throws Exception {
+        unusualGlobalVariablesDoNotChangeResults(distribution);
     }
 
-    private static void assertSame(Instance unusual, Instance stock) {
-        assertThat(unusual)
+    private static void assertSame(Instance withUnusualGlobals, Instance withDefaults) {
+        assertThat(withUnusualGlobals)
                 .usingRecursiveComparison()
                 .ignoringFields("uptime", "lag", "settings", "channels.ioState", "channels.sqlState")
                 // Parallel appliers update these some time after the commit.
                 .ignoringFields("channels.executedCoordinates", "channels.relayCoordinates", "channels.lag")
-                .isEqualTo(stock);
+                .isEqualTo(withDefaults);
     }
 
     @Test
@@ -121,7 +121,7 @@ class SessionSetupIT {
     private static MySqlSettings account(SandboxServer server, String user, String identified) {
         server.execute("CREATE USER `" + user + "` IDENTIFIED " + identified, "GRANT ALL ON *.* TO `" + user + "`");
         return MySqlSettings.withAccount(user, Secret.of("secret"))
-                .with(ServerLab.settings().names());
+                .with(MySqlFixture.settings().names());
     }
 
     private static ProbeFailure failure(SandboxServer server, MySqlSettings settings) {
@@ -132,7 +132,7 @@ class SessionSetupIT {
     private static Instance probe(SandboxServer server, MySqlSettings settings) throws ServerException {
         MySqlSettings withLongTimeouts =
                 settings.with(new MySqlSettings.TimeLimits(TIMEOUT, TIMEOUT, TIMEOUT, TIMEOUT, Duration.ZERO));
-        try (ServerGateway gateway = ServerLab.probing(server.key(), withLongTimeouts)) {
+        try (ServerGateway gateway = MySqlFixture.probeGateway(server.key(), withLongTimeouts)) {
             return gateway.probe();
         }
     }

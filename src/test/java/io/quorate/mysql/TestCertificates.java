@@ -13,8 +13,8 @@ record TestCertificates(Path folder, String authority) {
 
     static TestCertificates create(Path folder, String authority) throws IOException, InterruptedException {
         Files.createDirectories(folder);
-        TestCertificates made = new TestCertificates(folder, authority);
-        made.openssl(List.of(
+        TestCertificates certificates = new TestCertificates(folder, authority);
+        certificates.openssl(List.of(
                 "req",
                 "-x509",
                 "-newkey",
@@ -25,10 +25,10 @@ record TestCertificates(Path folder, String authority) {
                 "-subj",
                 "/CN=" + authority,
                 "-keyout",
-                made.file("ca-key.pem"),
+                certificates.file("ca-key.pem"),
                 "-out",
-                made.file("ca.pem")));
-        return made;
+                certificates.file("ca.pem")));
+        return certificates;
     }
 
     /**

@@ -28,50 +28,50 @@ import org.junit.jupiter.api.TestInstance;
 class UnresponsiveServerIT {
 
     private static final MySqlSettings SHORT_TIMEOUTS =
-            ServerLab.withLimits(Duration.ofMillis(700), Duration.ofSeconds(5), Duration.ofMillis(1500));
+            MySqlFixture.withLimits(Duration.ofMillis(700), Duration.ofSeconds(5), Duration.ofMillis(1500));
     private static final Duration PING_TIMEOUT = Duration.ofMillis(300);
 
     /** Generous, to allow for a busy machine. */
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @SuppressWarnings("NullAway.Init") // set before the first test
-    private ServerLab lab;
+    private MySqlFixture fixture;
 
     @SuppressWarnings("NullAway.Init") // set before the first test
     private ServerDistribution distribution;
 
     @BeforeAll
     void open() {
-        lab = new ServerLab();
-        distribution = lab.sandbox().firstAvailable(ServerDistribution.preferred());
+        fixture = new MySqlFixture();
+        distribution = fixture.sandbox().firstAvailable(ServerDistribution.preferred());
     }
 
     @AfterAll
     void close() {
-        lab.close();
+        fixture.close();
     }
 
     @Test
     void callsToAHungServerTimeOut() throws Exception {
-        try (SandboxServer server = lab.sandbox().start(distribution);
-                ServerGateway open = ServerLab.probing(server.key(), SHORT_TIMEOUTS);
-                ServerGateway fresh = ServerLab.probing(server.key(), SHORT_TIMEOUTS)) {
-            awaitSuccess(open::probe);
+        try (SandboxServer server = fixture.sandbox().start(distribution);
+                ServerGateway connectedGateway = MySqlFixture.probeGateway(server.key(), SHORT_TIMEOUTS);
+                ServerGateway newGateway = MySqlFixture.probeGateway(server.key(), SHORT_TIMEOUTS)) {
+            awaitSuccess(connectedGateway::probe);
             server.pause();
-            assertFails(() -> open.ping(PING_TIMEOUT), Kind.TIMEOUT, PING_TIMEOUT);
-            assertFails(() -> open.ping(PING_TIMEOUT), Kind.TIMEOUT, PING_TIMEOUT);
-            assertFails(open::probe, Kind.TIMEOUT, Duration.ofMillis(700));
-            assertFails(fresh::probe, Kind.TIMEOUT, Duration.ofMillis(700));
+            assertFails(() -> connectedGateway.ping(PING_TIMEOUT), Kind.TIMEOUT, PING_TIMEOUT);
+            assertFails(() -> connectedGateway.ping(PING_TIMEOUT), Kind.TIMEOUT, PING_TIMEOUT);
+            assertFails(connectedGateway::probe, Kind.TIMEOUT, Duration.ofMillis(700));
+            assertFails(newGateway::probe, Kind.TIMEOUT, Duration.ofMillis(700));
             server.resume();
-            awaitSuccess(() -> open.ping(PING_TIMEOUT));
-            awaitSuccess(open::probe);
+            awaitSuccess(() -> connectedGateway.ping(PING_TIMEOUT));
+            awaitSuccess(connectedGateway::probe);
         }
     }
 
     @Test
     void aProbeOnAnOpenConnectionEndsAtTheProbeTimeout() throws Exception {
-        try (SandboxServer server = lab.sandbox().start(distribution);
-                ServerGateway gateway = ServerLab.probing(server.key(), SHORT_TIMEOUTS)) {
+        try (SandboxServer server = fixture.sandbox().start(distribution);
+                ServerGateway gateway = MySqlFixture.probeGateway(server.key(), SHORT_TIMEOUTS)) {
             awaitSuccess(gateway::probe);
             server.pause();
             assertFails(gateway::probe, Kind.TIMEOUT, Duration.ofMillis(1500));
@@ -82,8 +82,8 @@ class UnresponsiveServerIT {
     void aSlowQueryEndsAtTheProbeTimeout() throws Exception {
         MySqlSettings settings = SHORT_TIMEOUTS.with(
                 MySqlSettings.Probing.DEFAULT.with(Map.of(UserQuery.INSTANCE_ALIAS, "SELECT SLEEP(4)")));
-        try (SandboxServer server = lab.sandbox().start(distribution);
-                ServerGateway gateway = ServerLab.probing(server.key(), settings)) {
+        try (SandboxServer server = fixture.sandbox().start(distribution);
+                ServerGateway gateway = MySqlFixture.probeGateway(server.key(), settings)) {
             // Retry, because an attempt may time out while it is still connecting.
             Awaitility.await()
                     .atMost(TIMEOUT)
@@ -94,9 +94,9 @@ class UnresponsiveServerIT {
     }
 
     @Test
-    void aKilledServerIsRefusedAtOnceAndFoundAgainAfterItsRestart() throws Exception {
-        try (SandboxServer server = lab.sandbox().start(distribution);
-                ServerGateway gateway = ServerLab.probing(server.key())) {
+    void callsToAKilledServerFailAtOnceAndSucceedAfterItsRestart() throws Exception {
+        try (SandboxServer server = fixture.sandbox().start(distribution);
+                ServerGateway gateway = MySqlFixture.probeGateway(server.key())) {
             gateway.probe();
             gateway.ping(TIMEOUT);
             server.kill();
@@ -112,9 +112,10 @@ class UnresponsiveServerIT {
 
     @Test
     void closingTheGatewayAbortsACallOnAnotherThread() throws Exception {
-        try (SandboxServer server = lab.sandbox().start(distribution)) {
+        try (SandboxServer server = fixture.sandbox().start(distribution)) {
             Duration veryLong = TIMEOUT.multipliedBy(4);
-            ServerGateway gateway = ServerLab.probing(server.key(), ServerLab.withLimits(veryLong, veryLong, veryLong));
+            ServerGateway gateway =
+                    MySqlFixture.probeGateway(server.key(), MySqlFixture.withLimits(veryLong, veryLong, veryLong));
             gateway.probe();
             server.pause();
             CompletableFuture<Void> call = CompletableFuture.runAsync(() -> {
@@ -132,18 +133,18 @@ class UnresponsiveServerIT {
 
     @Test
     void classifiesConnectionFailures() throws Exception {
-        try (SandboxServer server = lab.sandbox().start(distribution);
-                ServerGateway denied = ServerLab.probing(
-                        server.key(), MySqlSettings.withAccount(ServerLab.USER, Secret.of("hunter2")));
+        try (SandboxServer server = fixture.sandbox().start(distribution);
+                ServerGateway denied = MySqlFixture.probeGateway(
+                        server.key(), MySqlSettings.withAccount(MySqlFixture.USER, Secret.of("hunter2")));
                 ServerGateway unknown =
-                        ServerLab.probing(new InstanceKey("no-such-host.invalid", 3306), SHORT_TIMEOUTS);
+                        MySqlFixture.probeGateway(new InstanceKey("no-such-host.invalid", 3306), SHORT_TIMEOUTS);
                 ServerGateway closedPort =
-                        ServerLab.probing(new InstanceKey("127.0.0.1", unusedPort()), SHORT_TIMEOUTS)) {
+                        MySqlFixture.probeGateway(new InstanceKey("127.0.0.1", unusedPort()), SHORT_TIMEOUTS)) {
             ServerException failure = assertFails(denied::probe, Kind.ACCESS_DENIED, Duration.ZERO);
             assertThat(failure.errorNumber()).isEqualTo(1045);
             assertThat(failure.failure().isPartial()).isFalse();
-            for (Throwable at = failure; at != null; at = at.getCause()) {
-                assertThat(at.toString()).doesNotContain("hunter2");
+            for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+                assertThat(cause.toString()).doesNotContain("hunter2");
             }
             assertFails(unknown::probe, Kind.UNKNOWN_HOST, Duration.ZERO);
             assertFails(closedPort::probe, Kind.REFUSED, Duration.ZERO);
@@ -152,10 +153,10 @@ class UnresponsiveServerIT {
 
     @Test
     void aMissingPrivilegeIsAPartialFailure() throws Exception {
-        try (SandboxServer server = lab.sandbox().start(distribution)) {
+        try (SandboxServer server = fixture.sandbox().start(distribution)) {
             server.execute("CREATE USER poor@'%' IDENTIFIED BY 'poor'");
             MySqlSettings settings = MySqlSettings.withAccount("poor", Secret.of("poor"));
-            try (ServerGateway gateway = ServerLab.probing(server.key(), settings)) {
+            try (ServerGateway gateway = MySqlFixture.probeGateway(server.key(), settings)) {
                 ServerException failure = assertFails(gateway::probe, Kind.ACCESS_DENIED, Duration.ZERO);
                 assertThat(failure.errorNumber()).isEqualTo(1227);
                 assertThat(failure.failure().isPartial()).isTrue();
@@ -166,14 +167,14 @@ class UnresponsiveServerIT {
 
     @Test
     void aFailingUserQueryDoesNotAffectTheOthers() throws Exception {
-        MySqlSettings settings = ServerLab.settings()
+        MySqlSettings settings = MySqlFixture.settings()
                 .with(MySqlSettings.Probing.DEFAULT.with(Map.of(
                         UserQuery.DATA_CENTER, "SELECT 'dc1'",
                         UserQuery.REGION, "SELECT region FROM meta.no_such_table",
                         UserQuery.ENVIRONMENT, "SELECT NULL",
                         UserQuery.INSTANCE_ALIAS, "SELECT 'first' UNION SELECT 'x' FROM DUAL WHERE 1 = 0; SELECT 2")));
-        try (SandboxServer server = lab.sandbox().start(distribution);
-                ServerGateway gateway = ServerLab.probing(server.key(), settings)) {
+        try (SandboxServer server = fixture.sandbox().start(distribution);
+                ServerGateway gateway = MySqlFixture.probeGateway(server.key(), settings)) {
             for (int i = 0; i < 3; i++) {
                 assertThat(gateway.probe().place().dataCenter()).isEqualTo("dc1");
                 assertThat(gateway.probe().place().region()).isEmpty();
@@ -185,8 +186,8 @@ class UnresponsiveServerIT {
     @Test
     void probesOfASilentListenerEndAtTheConnectTimeout() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
-                ServerGateway gateway =
-                        ServerLab.probing(new InstanceKey("127.0.0.1", silent.getLocalPort()), SHORT_TIMEOUTS)) {
+                ServerGateway gateway = MySqlFixture.probeGateway(
+                        new InstanceKey("127.0.0.1", silent.getLocalPort()), SHORT_TIMEOUTS)) {
             assertFails(gateway::probe, Kind.TIMEOUT, Duration.ofMillis(700));
             assertFails(() -> gateway.ping(PING_TIMEOUT), Kind.TIMEOUT, PING_TIMEOUT);
         }
@@ -195,8 +196,8 @@ class UnresponsiveServerIT {
     @Test
     void connectsToIpv6Addresses() throws Exception {
         try (SandboxServer server =
-                        lab.sandbox().start(ServerSpec.of(distribution).with("bind-address=::"));
-                ServerGateway gateway = ServerLab.probing(new InstanceKey("::1", server.port()))) {
+                        fixture.sandbox().start(ServerSpec.of(distribution).with("bind-address=::"));
+                ServerGateway gateway = MySqlFixture.probeGateway(new InstanceKey("::1", server.port()))) {
             assertThat(gateway.probe().key()).isEqualTo(new InstanceKey("::1", server.port()));
         }
     }

@@ -31,53 +31,55 @@ class WriteProbeConnectionIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @SuppressWarnings("NullAway.Init") // set before the first test
-    private ServerLab lab;
+    private MySqlFixture fixture;
 
     @BeforeAll
     void open() {
-        lab = new ServerLab();
+        fixture = new MySqlFixture();
     }
 
     @AfterAll
     void close() {
-        lab.close();
+        fixture.close();
     }
 
     private static WriteProbeConnection probeConnection(SandboxServer server) {
-        return new JdbcServerGateways(ServerLab.settings(), InstantSource.system())
+        return new JdbcServerGateways(MySqlFixture.settings(), InstantSource.system())
                 .forWriteProbe(server.key(), TABLE, WRITE_TIMEOUT);
     }
 
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_0", "MARIADB_11_4"})
     void distinguishesWritableLockedAndReadOnlyServers(ServerDistribution distribution) throws Exception {
-        lab.require(distribution);
+        fixture.assumeAvailable(distribution);
         try (SandboxTopology servers =
-                        lab.sandbox().topology(distribution).replicas(0).start();
+                        fixture.sandbox().topology(distribution).replicas(0).start();
                 WriteProbeConnection probeConnection = probeConnection(servers.primary());
                 WriteProbeConnection other = probeConnection(servers.primary())) {
             SandboxServer server = servers.primary();
-            server.execute("GRANT CREATE, SELECT, INSERT, UPDATE ON probe.* TO '" + ServerLab.USER + "'@'%'");
+            server.execute("GRANT CREATE, SELECT, INSERT, UPDATE ON probe.* TO '" + MySqlFixture.USER + "'@'%'");
             awaitWritten(probeConnection);
 
             try (Connection backup = DriverManager.getConnection(
-                            "jdbc:mysql://" + server.key() + "/", ServerLab.USER, ServerLab.PASSWORD);
+                            "jdbc:mysql://" + server.key() + "/", MySqlFixture.USER, MySqlFixture.PASSWORD);
                     Statement lock = backup.createStatement()) {
                 lock.execute("FLUSH TABLES WITH READ LOCK");
                 assertThat(probeConnection.attempt(Instant.now()).result()).isEqualTo(Result.FAILED);
                 assertThat(other.attempt(Instant.now()).result()).isEqualTo(Result.FAILED);
                 assertThat(probeConnection.attempt(Instant.now()).result()).isEqualTo(Result.FAILED);
-                assertThat(unfinished(server)).isLessThanOrEqualTo(1);
+                assertThat(pendingProbeInserts(server)).isLessThanOrEqualTo(1);
             }
             awaitWritten(probeConnection);
 
             server.execute("SET GLOBAL read_only = 1");
-            String before = written(server);
-            WriteCheckResult readOnlyTrial = Awaitility.await()
+            String before = lastWriteTime(server);
+            WriteCheckResult readOnlyResult = Awaitility.await()
                     .atMost(TIMEOUT)
-                    .until(() -> probeConnection.attempt(Instant.now()), trial -> trial.result() != Result.FAILED);
-            assertThat(readOnlyTrial.result()).as(readOnlyTrial.message()).isEqualTo(Result.NOT_TRIED);
-            assertThat(written(server)).isEqualTo(before);
+                    .until(
+                            () -> probeConnection.attempt(Instant.now()),
+                            checkResult -> checkResult.result() != Result.FAILED);
+            assertThat(readOnlyResult.result()).as(readOnlyResult.message()).isEqualTo(Result.NOT_TRIED);
+            assertThat(lastWriteTime(server)).isEqualTo(before);
         }
     }
 
@@ -88,13 +90,13 @@ class WriteProbeConnectionIT {
                 .until(() -> probeConnection.attempt(Instant.now()).result() == Result.WRITTEN);
     }
 
-    private static int unfinished(SandboxServer server) {
+    private static int pendingProbeInserts(SandboxServer server) {
         return Integer.parseInt(server.queryOne("SELECT COUNT(*) FROM information_schema.processlist"
                         + " WHERE info LIKE 'INSERT INTO `probe`%'")
                 .orElseThrow());
     }
 
-    private static String written(SandboxServer server) {
+    private static String lastWriteTime(SandboxServer server) {
         return server.queryOne("SELECT written_at FROM probe.writes").orElseThrow();
     }
 }

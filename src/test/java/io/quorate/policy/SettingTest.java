@@ -91,8 +91,8 @@ class SettingTest {
 
     @Test
     void listsTheConfiguredKeyFirst() {
-        Set<String> given = Set.of("DelayMasterPromotionIfSQLThreadNotUpToDate");
-        assertThat(new ConfiguredPolicy(Values.DEFAULTS, given, "")
+        Set<String> configuredKeys = Set.of("DelayMasterPromotionIfSQLThreadNotUpToDate");
+        assertThat(new ConfiguredPolicy(Values.DEFAULTS, configuredKeys, "")
                         .keys(Setting.byLabel("relayLogs").orElseThrow()))
                 .containsExactly(
                         "DelayMasterPromotionIfSQLThreadNotUpToDate", "FailMasterPromotionIfSQLThreadNotUpToDate");
@@ -100,11 +100,11 @@ class SettingTest {
 
     @Test
     void aClusterPolicyCanDisableRecoveryOfAReadOnlyPrimary() {
-        ConfiguredPolicy everywhere = configuredWith(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
-        ClusterPolicy overridden = everywhere.forCluster(Map.of("openReadOnlyPrimary", "false"));
+        ConfiguredPolicy enabledGlobally = configuredWith(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
+        ClusterPolicy overridden = enabledGlobally.forCluster(Map.of("openReadOnlyPrimary", "false"));
         assertThat(RecoveryKindRule.of(
                                 RecoveryKind.WRITABILITY,
-                                everywhere.forCluster(Map.of()).recovery())
+                                enabledGlobally.forCluster(Map.of()).recovery())
                         .objection())
                 .isEmpty();
         assertThat(RecoveryKindRule.of(RecoveryKind.WRITABILITY, overridden.recovery())
@@ -164,10 +164,10 @@ class SettingTest {
     /** The configuration file has the same rule for the corresponding keys. */
     @Test
     void aLagLimitRequiresALagQuery() {
-        ConfiguredPolicy without = ConfiguredPolicy.DEFAULT;
-        assertThat(without.objection("promotionLagLimitMinutes", "60").orElseThrow())
+        ConfiguredPolicy withoutLagQuery = ConfiguredPolicy.DEFAULT;
+        assertThat(withoutLagQuery.objection("promotionLagLimitMinutes", "60").orElseThrow())
                 .startsWith("'promotionLagLimitMinutes' is '60', but ReplicationLagQuery is empty");
-        assertThat(without.objection("promotionLagLimitMinutes", "0")).isEmpty();
+        assertThat(withoutLagQuery.objection("promotionLagLimitMinutes", "0")).isEmpty();
         ConfiguredPolicy withLagQuery = configuredWith(ClassificationKeys.REPLICATION_LAG_QUERY, "select 1");
         assertThat(withLagQuery.objection("promotionLagLimitMinutes", "60")).isEmpty();
     }

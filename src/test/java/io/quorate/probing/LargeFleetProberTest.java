@@ -89,7 +89,7 @@ class LargeFleetProberTest {
     }
 
     @Test
-    void aFencedServerIsNeitherDelayedNorBudgeted() {
+    void aFencedServerSkipsTheStartDelayAndThePingBudget() {
         ActorRef<Prober.Command> prober = start(Duration.ofSeconds(4));
         assertThat(calls).isEmpty();
         prober.tell(new Prober.SetAwaited(true));
@@ -111,7 +111,7 @@ class LargeFleetProberTest {
         server.recover();
         runCalls();
         assertThat(server.closes).hasValue(1);
-        assertThat(observations).allMatch(seen -> seen.failure().isEmpty());
+        assertThat(observations).allMatch(observation -> observation.failure().isEmpty());
         assertThat(observations.getLast().isLastCheckValid()).isTrue();
     }
 

@@ -50,7 +50,7 @@ class ProbeQueueTest {
 
     @ParameterizedTest
     @EnumSource(Priority.class)
-    void hungCallsDoNotDelayOtherPriorities(Priority priority) {
+    void hungCallsDoNotDelayCallsOfAnotherPriority(Priority priority) {
         Stream.of(Priority.values()).filter(other -> other != priority).forEach(other -> submit(other, 1000));
         started.clear();
         submit(priority, 1);
@@ -58,7 +58,7 @@ class ProbeQueueTest {
     }
 
     @Test
-    void aWaitingCallCanBeRaisedOrCancelled() {
+    void aWaitingCallCanGetAHigherPriorityOrBeCancelled() {
         List<ProbeQueue.Ticket> tickets = submit(Priority.ROUTINE, 302);
         queue.raisePriority(tickets.get(0), Priority.REQUESTED);
         assertThat(started).hasSize(300);

@@ -30,20 +30,20 @@ class ProberManagerTest {
 
     private static final ActorTestKit KIT = ActorTestKit.create();
     private static final InstanceKey DB1 = new InstanceKey("db1", 3306);
-    private static final ProbeSettings QUICK = new ProbeSettings(
+    private static final ProbeSettings FAST_SETTINGS = new ProbeSettings(
             Duration.ofMillis(100), Duration.ofMillis(20), Duration.ofSeconds(10), Duration.ofSeconds(10), 300);
 
     private final List<ScriptedGateway> openedGateways = new CopyOnWriteArrayList<>();
-    private final AtomicBoolean isBroken = new AtomicBoolean();
+    private final AtomicBoolean failsNextObservation = new AtomicBoolean();
 
     @AfterAll
     static void stop() {
         KIT.shutdownTestKit();
     }
 
-    private void onObservation(Observation seen) {
-        if (isBroken.getAndSet(false)) {
-            throw new IllegalStateException("injected failure for " + seen.key());
+    private void onObservation(Observation observation) {
+        if (failsNextObservation.getAndSet(false)) {
+            throw new IllegalStateException("injected failure for " + observation.key());
         }
     }
 
@@ -74,43 +74,44 @@ class ProberManagerTest {
 
     @Test
     void firstProbesOfALargeFleetAreSpreadByCluster() {
-        ActorTestKit manual =
+        ActorTestKit manualTimeKit =
                 ActorTestKit.create(ManualTime.config().withFallback(ActorTestKit.applicationTestConfig()));
         try {
             Set<InstanceKey> probed = ConcurrentHashMap.newKeySet();
             ProbeServices services = new ProbeServices(
-                    seen -> probed.add(seen.key()),
+                    observation -> probed.add(observation.key()),
                     () -> ProbeSettings.DEFAULT,
                     new ProbeQueue(() -> ProbeSettings.DEFAULT, Runnable::run, Runnable::run, () -> 0),
                     ProbeSharing.NONE,
                     key -> Optional.of(key.host()),
                     InstantSource.system());
-            manual.spawn(
+            manualTimeKit
+                    .spawn(
                             ProberManager.create(gateways(), services),
                             DispatcherSelector.fromConfig("akka.test.calling-thread-dispatcher"))
                     .tell(new ProberManager.Watch(IntStream.range(0, 200)
                             .mapToObj(i -> new InstanceKey("db" + i / 2, 1 + i % 2))
                             .collect(Collectors.toSet())));
 
-            ManualTime.get(manual.system()).timePasses(Duration.ofSeconds(1));
+            ManualTime.get(manualTimeKit.system()).timePasses(Duration.ofSeconds(1));
             assertThat(probed)
                     .hasSizeBetween(60, 140)
                     .allMatch(key -> probed.contains(new InstanceKey(key.host(), 3 - key.port())));
-            ManualTime.get(manual.system()).timePasses(Duration.ofSeconds(1));
+            ManualTime.get(manualTimeKit.system()).timePasses(Duration.ofSeconds(1));
             assertThat(probed).hasSize(200);
         } finally {
-            manual.shutdownTestKit();
+            manualTimeKit.shutdownTestKit();
         }
     }
 
     @Test
     void aCrashedProberResumesPingingOverANewConnection() {
-        ActorRef<ProberManager.Command> manager = KIT.spawn(
-                ProberManager.create(gateways(), this::onObservation, QUICK, Runnable::run, InstantSource.system()));
+        ActorRef<ProberManager.Command> manager = KIT.spawn(ProberManager.create(
+                gateways(), this::onObservation, FAST_SETTINGS, Runnable::run, InstantSource.system()));
         manager.tell(new ProberManager.Watch(Set.of(DB1)));
         manager.tell(new ProberManager.SetSource(DB1, true));
         await(() -> !openedGateways.isEmpty() && openedGateways.get(0).pings.get() > 0);
-        isBroken.set(true);
+        failsNextObservation.set(true);
         await(() -> openedGateways.size() == 2 && openedGateways.get(1).pings.get() > 0);
         await(() -> openedGateways.get(0).closes.get() == 1);
     }

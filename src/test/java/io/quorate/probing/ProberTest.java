@@ -77,11 +77,13 @@ class ProberTest {
         prober.tell(new Prober.SetSource(true));
         server.fail(ProbeFailure.Kind.REFUSED);
         assertThat(advanceToNextObservation()).isEqualTo(SETTINGS.minPingPeriod());
-        Observation missed = observations.getLast();
-        assertThat(missed.failure().orElseThrow().kind()).isEqualTo(ProbeFailure.Kind.REFUSED);
-        assertThat(missed.instance()).as("the last successful probe's result is kept").isPresent();
+        Observation failedPing = observations.getLast();
+        assertThat(failedPing.failure().orElseThrow().kind()).isEqualTo(ProbeFailure.Kind.REFUSED);
+        assertThat(failedPing.instance())
+                .as("the last successful probe's result is kept")
+                .isPresent();
         assertThat(advanceToNextObservation()).isEqualTo(SETTINGS.minPingPeriod());
-        assertThat(observations.getLast().failingSince()).isEqualTo(missed.failingSince());
+        assertThat(observations.getLast().failingSince()).isEqualTo(failedPing.failingSince());
     }
 
     @Test
@@ -100,7 +102,9 @@ class ProberTest {
     @Test
     void successfulPingsAreNotReported() {
         prober.tell(new Prober.SetSource(true));
-        assertThat(advanceToNextObservation()).as("only the periodic probe is reported").isEqualTo(SETTINGS.pollPeriod());
+        assertThat(advanceToNextObservation())
+                .as("only the periodic probe is reported")
+                .isEqualTo(SETTINGS.pollPeriod());
         assertThat(server.pings).hasValueGreaterThanOrEqualTo(5);
     }
 
@@ -121,16 +125,21 @@ class ProberTest {
     @Test
     void anOverdueProbeIsReportedBeforeItEnds() {
         server.replyWait = Optional.of(SETTINGS.probeTimeout());
-        Deque<Observation> first = new ConcurrentLinkedDeque<>();
+        Deque<Observation> firstObservations = new ConcurrentLinkedDeque<>();
         kit.spawn(
-                Prober.create(server, first::add, SETTINGS, hung -> {}, () -> Instant.parse("2026-03-01T10:00:00Z")),
+                Prober.create(
+                        server,
+                        firstObservations::add,
+                        SETTINGS,
+                        hung -> {},
+                        () -> Instant.parse("2026-03-01T10:00:00Z")),
                 ON_THE_SAME_THREAD);
         time.timePasses(SETTINGS.probeTimeout().minusMillis(1));
-        assertThat(first).isEmpty();
+        assertThat(firstObservations).isEmpty();
         time.timePasses(Duration.ofMillis(1));
-        assertThat(first).singleElement().satisfies(seen -> {
-            assertThat(seen.lastAttempted()).isPresent();
-            assertThat(seen.lastChecked()).isEmpty();
+        assertThat(firstObservations).singleElement().satisfies(observation -> {
+            assertThat(observation.lastAttempted()).isPresent();
+            assertThat(observation.lastChecked()).isEmpty();
         });
     }
 
@@ -172,12 +181,12 @@ class ProberTest {
     /** Advances time until the prober reports another observation, and returns the elapsed time. */
     private Duration advanceToNextObservation() {
         int before = observations.size();
-        Duration passed = Duration.ZERO;
+        Duration elapsed = Duration.ZERO;
         while (observations.size() == before) {
-            assertThat(passed).as("time without a new observation").isLessThan(Duration.ofMinutes(1));
+            assertThat(elapsed).as("time without a new observation").isLessThan(Duration.ofMinutes(1));
             time.timePasses(SETTINGS.minPingPeriod());
-            passed = passed.plus(SETTINGS.minPingPeriod());
+            elapsed = elapsed.plus(SETTINGS.minPingPeriod());
         }
-        return passed;
+        return elapsed;
     }
 }

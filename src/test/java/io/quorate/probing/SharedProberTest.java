@@ -63,10 +63,10 @@ class SharedProberTest {
         runCalls();
     }
 
-    private void offer(Instant began) {
+    private void offer(Instant startedAt) {
         Observation first = observations.getFirst();
         tell(new Prober.Offer(
-                first.succeeded(first.instance().orElseThrow(), began, now).observedBy("other")));
+                first.succeeded(first.instance().orElseThrow(), startedAt, now).observedBy("other")));
     }
 
     @Test
@@ -93,7 +93,7 @@ class SharedProberTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"source", "fenced", "emergency"})
-    void evidenceForARecoveryIsNeverReplaced(String kind) {
+    void anotherNodesResultNeverReplacesAFailureThatARecoveryMayNeed(String kind) {
         start(ProbeSharing.Role.STANDBY);
         server.fail(ProbeFailure.Kind.TIMEOUT);
         tell(
@@ -106,7 +106,7 @@ class SharedProberTest {
         advance(Duration.ofMillis(10));
         offer(now);
         assertThat(observations.getLast().failure()).isPresent();
-        assertThat(observations).allMatch(seen -> seen.observer().isEmpty());
+        assertThat(observations).allMatch(observation -> observation.observer().isEmpty());
     }
 
     @ParameterizedTest

@@ -21,9 +21,9 @@ class WriteProberTest {
     private static final Instant NOW = Instant.parse("2026-01-01T12:00:00Z");
 
     private final Deque<Runnable> tasks = new ArrayDeque<>();
-    private final List<WriteCheckResult> trials = new ArrayList<>();
+    private final List<WriteCheckResult> results = new ArrayList<>();
     private final List<String> calls = new ArrayList<>();
-    private final WriteProber prober = new WriteProber(ScriptedConnection::new, trials::add, tasks::add, () -> NOW);
+    private final WriteProber prober = new WriteProber(ScriptedConnection::new, results::add, tasks::add, () -> NOW);
 
     private final class ScriptedConnection implements WriteProbeConnection {
         private final InstanceKey key;
@@ -67,7 +67,7 @@ class WriteProberTest {
         prober.round(Set.of(DB1));
         prober.round(Set.of());
         runAll();
-        assertThat(trials).containsExactly(WriteCheckResult.notTried(DB1, NOW, ""));
+        assertThat(results).containsExactly(WriteCheckResult.notTried(DB1, NOW, ""));
         assertThat(calls).contains("close db1");
     }
 }

@@ -54,18 +54,18 @@ class LiveReadinessTest {
         log.propose(new ClusterChange.Identify("db1:3306", "c-1", "shop", new TreeSet<>(List.of(key("db1")))));
 
         liveReadiness.readiness(readModel.view());
-        int once = evaluations.get();
-        assertThat(once).isPositive();
+        int evaluationsPerRun = evaluations.get();
+        assertThat(evaluationsPerRun).isPositive();
         liveReadiness.readiness(readModel.view());
-        assertThat(evaluations).hasValue(once);
+        assertThat(evaluations).hasValue(evaluationsPerRun);
 
         log.propose(new ClusterChange.SetPolicy("c-1", true, new TreeMap<>(Map.of("recoverPrimary", "false"))));
         liveReadiness.readiness(readModel.view());
-        assertThat(evaluations).hasValue(2 * once);
+        assertThat(evaluations).hasValue(2 * evaluationsPerRun);
     }
 
     @Test
-    void aReplicaThatTheLeaderCannotReachIsNoSuccessor() {
+    void aReplicaIsNotTheSuccessorIfTheLeaderCannotReachIt() {
         readModel.publish(Topologies.parse("db1 primary\n+ db2\n+ db3"));
         assertThat(successorWithout("db2")).contains("db3:3306");
         assertThat(successorWithout("db3")).contains("db2:3306");
@@ -81,11 +81,11 @@ class LiveReadinessTest {
         "OFF, dc=east, west, true, false"
     })
     void warnsWhenNoNodeWouldFenceAnIsolatedPrimary(
-            IsolationFencing fencing, String primaryAt, String nodeAt, boolean isActive, boolean warns) {
-        readModel.publish(Topologies.parse("db1 primary " + primaryAt + "\n+ db2 dc=north\n+ db3 dc=south"));
+            IsolationFencing fencing, String primaryLocation, String nodeDataCenter, boolean isActive, boolean warns) {
+        readModel.publish(Topologies.parse("db1 primary " + primaryLocation + "\n+ db2 dc=north\n+ db3 dc=south"));
         List<NodesReport.Entry> entries = Stream.of(
                         PeerNode.voter("n", Optional.of("north"), true),
-                        PeerNode.voter("o", Optional.of(nodeAt), isActive))
+                        PeerNode.voter("o", Optional.of(nodeDataCenter), isActive))
                 .map(node -> new NodesReport.Entry(node, Optional.empty(), false))
                 .toList();
         NodesReport nodes =
@@ -98,9 +98,19 @@ class LiveReadinessTest {
                 .hasSize(warns ? 1 : 0);
     }
 
-    private Optional<String> successorWithout(String unreached) {
+    private Optional<String> successorWithout(String unreachableServer) {
         NodesReport nodes = new NodesReport(
-                "n", Optional.of("n"), Set.of(), true, 3, List.of(), List.of(), 0, 0, false, Set.of(key(unreached)));
+                "n",
+                Optional.of("n"),
+                Set.of(),
+                true,
+                3,
+                List.of(),
+                List.of(),
+                0,
+                0,
+                false,
+                Set.of(key(unreachableServer)));
         return summary(new ReadinessEvaluator.Rules(RecoveryPolicy.DEFAULT, AnalysisSettings.DEFAULT), nodes)
                 .successor();
     }

@@ -10,24 +10,24 @@ class NewProbesTest {
 
     private final NewProbes probes = new NewProbes();
 
-    private List<String> round(String drawing) {
-        return probes.select(List.of(Topologies.parse(drawing))).stream()
+    private List<String> selectedServers(String topologyText) {
+        return probes.select(List.of(Topologies.parse(topologyText))).stream()
                 .map(member -> member.key().host())
                 .toList();
     }
 
     @Test
     void eachProbeIsSelectedOnce() {
-        assertThat(round("p seen=3s\n+ r seen=3s")).containsExactlyInAnyOrder("p", "r");
-        assertThat(round("p seen=3s\n+ r seen=3s")).isEmpty();
-        assertThat(round("p seen=3s\n+ r seen=1s")).containsExactly("r");
-        assertThat(round("p seen=1s\n+ r seen=1s")).containsExactly("p");
+        assertThat(selectedServers("p seen=3s\n+ r seen=3s")).containsExactlyInAnyOrder("p", "r");
+        assertThat(selectedServers("p seen=3s\n+ r seen=3s")).isEmpty();
+        assertThat(selectedServers("p seen=3s\n+ r seen=1s")).containsExactly("r");
+        assertThat(selectedServers("p seen=1s\n+ r seen=1s")).containsExactly("p");
     }
 
     @Test
     void aMariaDbReplicaIsSelectedWithItsSource() {
-        round("* mariadb\np seen=3s\n+ r seen=3s");
+        selectedServers("* mariadb\np seen=3s\n+ r seen=3s");
 
-        assertThat(round("* mariadb\np seen=1s\n+ r seen=3s")).containsExactlyInAnyOrder("p", "r");
+        assertThat(selectedServers("* mariadb\np seen=1s\n+ r seen=3s")).containsExactlyInAnyOrder("p", "r");
     }
 }

@@ -82,15 +82,15 @@ public final class FakeLog implements ReplicatedLog {
 
     @Override
     public synchronized CompletionStage<Outcome> propose(Change change, String requestId) {
-        CompletionStage<Outcome> before = outcomesByRequestId.get(requestId);
-        if (before != null) {
-            return before;
+        CompletionStage<Outcome> earlierOutcome = outcomesByRequestId.get(requestId);
+        if (earlierOutcome != null) {
+            return earlierOutcome;
         }
-        CompletionStage<Outcome> answer = propose(change);
+        CompletionStage<Outcome> outcome = propose(change);
         if (available) {
-            outcomesByRequestId.put(requestId, answer);
+            outcomesByRequestId.put(requestId, outcome);
         }
-        return answer;
+        return outcome;
     }
 
     @Override
@@ -116,8 +116,8 @@ public final class FakeLog implements ReplicatedLog {
     }
 
     @Override
-    public synchronized boolean supports(int wanted) {
-        return wanted <= format;
+    public synchronized boolean supports(int requiredFormat) {
+        return requiredFormat <= format;
     }
 
     /** Sets the newest format that all members support. */
@@ -136,7 +136,7 @@ public final class FakeLog implements ReplicatedLog {
     }
 
     /** The class names of {@link #changes}, without the timeline steps. */
-    public synchronized List<String> kinds() {
+    public synchronized List<String> changeTypes() {
         return accepted.stream()
                 .filter(change -> !(change instanceof RecoveryChange.RecordSteps))
                 .map(change -> change.getClass().getSimpleName())
@@ -154,12 +154,12 @@ public final class FakeLog implements ReplicatedLog {
     public synchronized void awaitStep(String uid, String message) {
         long end = System.nanoTime() + WAIT_LIMIT.toNanos();
         while (!steps(uid).contains(message)) {
-            long left = Duration.ofNanos(end - System.nanoTime()).toMillis();
-            if (left <= 0) {
+            long remainingMillis = Duration.ofNanos(end - System.nanoTime()).toMillis();
+            if (remainingMillis <= 0) {
                 throw new AssertionError("never recorded: " + message + "; the timeline has: " + steps(uid));
             }
             try {
-                wait(left);
+                wait(remainingMillis);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new AssertionError("interrupted", e);
@@ -168,7 +168,7 @@ public final class FakeLog implements ReplicatedLog {
     }
 
     /** Makes this node the leader, also after {@link #loseQuorum}. */
-    public synchronized void lead(long epoch) {
+    public synchronized void becomeLeader(long epoch) {
         available = true;
         setLeadership(new Leadership(true, epoch, Optional.of(node)));
     }
@@ -178,26 +178,26 @@ public final class FakeLog implements ReplicatedLog {
         setLeadership(new Leadership(false, leadership.epoch() + 1, Optional.of("n2")));
     }
 
-    public synchronized void setLeadership(Leadership now) {
-        leadership = now;
-        leadershipListeners.forEach(listener -> listener.accept(now));
+    public synchronized void setLeadership(Leadership newLeadership) {
+        leadership = newLeadership;
+        leadershipListeners.forEach(listener -> listener.accept(newLeadership));
     }
 
     /**
-     * Notifies listeners that this node is the leader. {@link #leadership} reports that only after {@link #confirm}.
+     * Notifies listeners that this node is the leader. {@link #leadership} reports that only after {@link #confirmLeadership}.
      */
     public synchronized void elect(long epoch) {
         leadership = new Leadership(false, epoch, Optional.of(node));
         leadershipListeners.forEach(listener -> listener.accept(new Leadership(true, epoch, leadership.leader())));
     }
 
-    public synchronized void confirm() {
+    public synchronized void confirmLeadership() {
         leadership = new Leadership(true, leadership.epoch(), leadership.leader());
     }
 
     /** Rejects the next change of this type with {@code LogUnavailable}. */
-    public synchronized void rejectNext(Class<? extends Change> kind) {
-        rejectedOnce.add(kind);
+    public synchronized void rejectNext(Class<? extends Change> changeType) {
+        rejectedOnce.add(changeType);
     }
 
     /** Fails all later proposals with {@code OutcomeUnknown}. */
@@ -205,7 +205,7 @@ public final class FakeLog implements ReplicatedLog {
         isOutcomeUnknown = true;
     }
 
-    /** Gives up leadership and fails all proposals with {@code LogUnavailable}, until {@link #lead}. */
+    /** Gives up leadership and fails all proposals with {@code LogUnavailable}, until {@link #becomeLeader}. */
     public synchronized void loseQuorum() {
         available = false;
         setLeadership(Leadership.NONE);

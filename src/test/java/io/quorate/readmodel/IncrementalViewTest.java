@@ -28,11 +28,11 @@ class IncrementalViewTest {
 
     private final Random random = new Random(19);
 
-    private String name() {
+    private String randomName() {
         return NAMES.get(random.nextInt(NAMES.size()));
     }
 
-    private String alias() {
+    private String randomAlias() {
         return List.of("", "shop", "pay").get(random.nextInt(3));
     }
 
@@ -43,20 +43,20 @@ class IncrementalViewTest {
             LiveReadModel model = SampleServers.readModel(log);
             Map<String, Topology> published = new TreeMap<>();
             for (int step = 0; step < 40; step++) {
-                change(log, model, published);
+                applyRandomChange(log, model, published);
                 LiveReadModel fresh = SampleServers.readModel(log);
                 published.values().forEach(fresh::publish);
                 assertThat(describe(model.view()))
                         .as("round %d, step %d", round, step)
                         .isEqualTo(describe(fresh.view()));
-                checkIndexes(log.state(), SampleServers.key(name()));
+                checkIndexes(log.state(), SampleServers.key(randomName()));
             }
         }
     }
 
-    private void change(FakeLog log, LiveReadModel model, Map<String, Topology> published) {
-        String name = name();
-        String other = Stream.generate(this::name)
+    private void applyRandomChange(FakeLog log, LiveReadModel model, Map<String, Topology> published) {
+        String name = randomName();
+        String other = Stream.generate(this::randomName)
                 .filter(n -> !n.equals(name))
                 .findFirst()
                 .orElseThrow();
@@ -69,15 +69,15 @@ class IncrementalViewTest {
                 log.propose(new ClusterChange.Identify(
                         name,
                         ClusterRegistry.id(random.nextLong()),
-                        alias(),
+                        randomAlias(),
                         new TreeSet<>(List.of(SampleServers.key(name), SampleServers.key(other)))));
             case 2 -> log.propose(new ClusterChange.Follow(name, other, ""));
             case 3 -> log.propose(new ClusterChange.Retire(name));
-            case 4 -> log.propose(new MetadataChange.SetAliasOverride(name, alias()));
-            case 5 -> new PastRecoveries(log).recovered(name, other);
+            case 4 -> log.propose(new MetadataChange.SetAliasOverride(name, randomAlias()));
+            case 5 -> new PastRecoveries(log).addCompleted(name, other);
             case 6 -> log.propose(new MetadataChange.PutTag(SampleServers.key(name), "tag", other));
             default -> {
-                Instance primary = SampleServers.primary(name, alias(), other);
+                Instance primary = SampleServers.primary(name, randomAlias(), other);
                 Topology topology = SampleServers.topology(
                         name, SampleServers.seen(primary), SampleServers.seen(SampleServers.replica(other, name)));
                 published.put(name, topology);
@@ -87,15 +87,15 @@ class IncrementalViewTest {
     }
 
     private static List<Object> describe(FleetView view) {
-        List<Object> all = new ArrayList<>();
+        List<Object> lookups = new ArrayList<>();
         for (String name :
                 Stream.concat(NAMES.stream(), Stream.of("shop", "pay")).toList()) {
-            all.add(view.cluster(name).map(ClusterView::naming));
-            all.add(view.clusterByAlias(name).map(ClusterView::name));
-            all.add(view.clusterOf(SampleServers.key(name)).map(ClusterView::name));
-            all.add(view.member(SampleServers.key(name)).map(member -> member.annotations()));
+            lookups.add(view.cluster(name).map(ClusterView::naming));
+            lookups.add(view.clusterByAlias(name).map(ClusterView::name));
+            lookups.add(view.clusterOf(SampleServers.key(name)).map(ClusterView::name));
+            lookups.add(view.member(SampleServers.key(name)).map(member -> member.annotations()));
         }
-        return all;
+        return lookups;
     }
 
     private static void checkIndexes(ReplicatedState state, InstanceKey key) {

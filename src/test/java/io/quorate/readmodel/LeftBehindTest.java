@@ -30,7 +30,7 @@ class LeftBehindTest {
     @BeforeEach
     void failOver() {
         apply(new RecoveryChange.MigrateServerStatuses(NOW));
-        recovery = new PastRecoveries(log).recovered("db1", "db2", "db3");
+        recovery = new PastRecoveries(log).addCompleted("db1", "db2", "db3");
         model.publish(topology("db1:3306", failed(primary("db1", ""))));
         model.publish(topology("db2:3306", seen(primary("db2", "shop"))));
         model.publish(topology("db3:3306", seen(primary("db3", ""))));

@@ -118,14 +118,19 @@ class LiveReadModelTest {
 
     @Test
     void prefersAManualAliasThenTheReportedAliasThenThePattern() {
-        LiveReadModel patterned = model(new ClusterNaming(new TreeMap<>(java.util.Map.of("^(db|pay)", "by-pattern"))));
-        patterned.publish(SampleServers.shop());
-        patterned.publish(SampleServers.payments());
-        assertThat(patterned.view().clusters()).extracting(ClusterView::alias).containsExactly("shop", "by-pattern");
+        LiveReadModel modelWithPattern =
+                model(new ClusterNaming(new TreeMap<>(java.util.Map.of("^(db|pay)", "by-pattern"))));
+        modelWithPattern.publish(SampleServers.shop());
+        modelWithPattern.publish(SampleServers.payments());
+        assertThat(modelWithPattern.view().clusters())
+                .extracting(ClusterView::alias)
+                .containsExactly("shop", "by-pattern");
 
         log.propose(new MetadataChange.SetAliasOverride("db1:3306", "store"));
-        assertThat(patterned.view().clusters()).extracting(ClusterView::alias).containsExactly("store", "by-pattern");
-        assertThat(patterned.view().clusterByAlias("shop")).isEmpty();
+        assertThat(modelWithPattern.view().clusters())
+                .extracting(ClusterView::alias)
+                .containsExactly("store", "by-pattern");
+        assertThat(modelWithPattern.view().clusterByAlias("shop")).isEmpty();
     }
 
     @Test
@@ -245,7 +250,7 @@ class LiveReadModelTest {
                 SampleServers.seen(SampleServers.replica("db3", "db1"))));
         model.publish(SampleServers.topology("db2:3306", SampleServers.failed(SampleServers.primary("db2", "shop"))));
         assertThat(model.view().clusterByAlias("shop")).map(ClusterView::name).contains("db1:3306");
-        new PastRecoveries(log).recovered("db1", "db2");
+        new PastRecoveries(log).addCompleted("db1", "db2");
         assertThat(model.view().clusterByAlias("shop")).map(ClusterView::name).contains("db2:3306");
     }
 

@@ -54,7 +54,7 @@ class NameLookupTest {
                 "a:b:c, -",
                 "'', -",
             })
-    void findsTheClusterAHintStandsFor(String hint, String expected) {
+    void findsAClusterByNameAliasOrPartialHostName(String hint, String expected) {
         assertThat(NameLookup.cluster(view, hint, 3306).map(ClusterView::name))
                 .isEqualTo(Optional.ofNullable(expected));
     }
@@ -67,7 +67,7 @@ class NameLookupTest {
         "b1:3307, b1:3307",
         "1.1.1.1:3306, 1.1.1.1:3306"
     })
-    void completesAHostThatOnlyOneKnownServerContains(String given, String expected) {
+    void completesAPartialHostNameIfItMatchesOnlyOneServer(String given, String expected) {
         assertThat(NameLookup.instance(view, key(given))).isEqualTo(key(expected));
     }
 

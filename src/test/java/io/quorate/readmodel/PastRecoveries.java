@@ -20,17 +20,17 @@ public record PastRecoveries(ReplicatedLog log) {
     private static final Instant NOW = Topologies.NOW;
 
     /** @param promoted the successor, or an empty string if the recovery failed */
-    public String recovered(String failed, String promoted, String... lost) {
-        return recovered(RecoveryKind.PRIMARY, failed, promoted, lost);
+    public String addCompleted(String failed, String promoted, String... lost) {
+        return addCompleted(RecoveryKind.PRIMARY, failed, promoted, lost);
     }
 
     /** Returns the recovery's UID. */
-    public String recovered(RecoveryKind kind, String failed, String promoted, String... lost) {
-        return ended(begun(kind, failed), promoted, lost);
+    public String addCompleted(RecoveryKind kind, String failed, String promoted, String... lost) {
+        return complete(addRunning(kind, failed), promoted, lost);
     }
 
     /** Registers a recovery in epoch 1 and leaves it running. */
-    public String begun(RecoveryKind kind, String failed) {
+    public String addRunning(RecoveryKind kind, String failed) {
         String uid = "u" + (log.state().recoveries().recoveries().size() + 1);
         log.propose(new RecoveryChange.RegisterRecovery(
                 uid,
@@ -56,7 +56,7 @@ public record PastRecoveries(ReplicatedLog log) {
         return uid;
     }
 
-    public String ended(String uid, String promoted, String... lost) {
+    public String complete(String uid, String promoted, String... lost) {
         Optional<InstanceKey> successor = promoted.isEmpty() ? Optional.empty() : Optional.of(Topologies.key(promoted));
         log.propose(new RecoveryChange.ResolveRecovery(
                 uid,

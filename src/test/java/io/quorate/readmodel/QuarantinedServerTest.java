@@ -40,14 +40,14 @@ class QuarantinedServerTest {
 
     @Test
     void listsServersThatReturnedWithErrantTransactions() {
-        new PastRecoveries(log).recovered("db1", "db2", "db3");
+        new PastRecoveries(log).addCompleted("db1", "db2", "db3");
         assertThat(quarantined(CURRENT_CLUSTER, "db1 gtid=1-907 read-only", "db3 gtid=1-906"))
                 .containsExactly("db1 behind db2: 906-907", "db3 behind db2: 906, and takes writes");
     }
 
     @Test
     void omitsUnreachableServersAndServersWithoutErrantTransactions() {
-        new PastRecoveries(log).recovered("db1", "db2", "db3");
+        new PastRecoveries(log).addCompleted("db1", "db2", "db3");
         assertThat(quarantined(CURRENT_CLUSTER, "db1 gtid=1-905 read-only", "db3 gtid=1-906 timeout"))
                 .isEmpty();
     }

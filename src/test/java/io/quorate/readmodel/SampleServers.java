@@ -64,8 +64,8 @@ public final class SampleServers {
 
     private static Instance server(
             String name, String alias, List<ReplicationChannel> channels, boolean readOnly, String... replicas) {
-        TreeSet<InstanceKey> below = new TreeSet<>();
-        Arrays.stream(replicas).map(SampleServers::key).forEach(below::add);
+        TreeSet<InstanceKey> replicaKeys = new TreeSet<>();
+        Arrays.stream(replicas).map(SampleServers::key).forEach(replicaKeys::add);
         int number = Math.floorMod(name.hashCode(), 9);
         return new Instance(
                 key(name),
@@ -86,7 +86,7 @@ public final class SampleServers {
                 channels.isEmpty() ? ReplicationLag.UNKNOWN : channels.get(0).lag(),
                 SemiSync.NONE,
                 Optional.empty(),
-                below,
+                replicaKeys,
                 new ServerLocation("dc1", "eu", "prod"),
                 Optional.empty(),
                 alias,

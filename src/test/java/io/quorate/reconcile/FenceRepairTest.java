@@ -48,16 +48,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ValueSource(ints = {Formats.V1, Formats.V2})
 class FenceRepairTest {
 
-    private static final List<String> FENCES = List.of("setReadOnly true");
+    private static final List<String> FENCE_CALLS = List.of("setReadOnly true");
     private static final String WRITABLE = "db2 primary\ndb1";
     private static final String READ_ONLY = "db2 primary\ndb1 read-only";
 
     private final FakeLog log = new FakeLog();
-    private final PastRecoveries past = new PastRecoveries(log);
+    private final PastRecoveries pastRecoveries = new PastRecoveries(log);
     private final StatusWriter writer = new StatusWriter(log, new ThreadTasks(Runnable::run, () -> NOW));
     private Instant now = NOW;
     private FakeServers servers = FakeServers.of(Topologies.parse(WRITABLE));
-    private Set<InstanceKey> awaited = Set.of();
+    private Set<InstanceKey> awaitedServers = Set.of();
     private Reconciler reconciler = newReconciler(Duration.ofHours(24));
 
     FenceRepairTest(int format) {
@@ -65,8 +65,8 @@ class FenceRepairTest {
         log.propose(new FleetChange.Discover(new TreeSet<>(Set.of(key("db1"), key("db2"), key("db3")))));
     }
 
-    private Reconciler newReconciler(Duration within) {
-        ServerGateways current = new ServerGateways() {
+    private Reconciler newReconciler(Duration awaitFailedPrimaryFor) {
+        ServerGateways currentServers = new ServerGateways() {
             @Override
             public ServerGateway forProbing(InstanceKey key) {
                 return servers.forProbing(key);
@@ -85,7 +85,7 @@ class FenceRepairTest {
         RecoveryServices services = new RecoveryServices(
                 "n1",
                 log,
-                current,
+                currentServers,
                 (point, values, listener) -> HookResult.of(point, List.of()),
                 Policies.uniform(RecoveryPolicy.DEFAULT),
                 "",
@@ -94,17 +94,17 @@ class FenceRepairTest {
                 new RecoveryActivity());
         return new Reconciler(
                 services,
-                new Reconciler.Settings(within, false),
+                new Reconciler.Settings(awaitFailedPrimaryFor, false),
                 server -> Optional.empty(),
                 request -> CompletableFuture.completedFuture(Reconcilers.refused(request)),
-                keys -> awaited = keys,
+                keys -> awaitedServers = keys,
                 keys -> {});
     }
 
     /** Probes one server of this topology, five seconds later; returns the changes made to that server. */
-    private List<String> probe(String server, String drawing) {
+    private List<String> probe(String server, String topologyText) {
         now = now.plusSeconds(5);
-        Topology topology = Topologies.parse(drawing, now);
+        Topology topology = Topologies.parse(topologyText, now);
         servers = FakeServers.of(topology);
         reconciler.observe(topology.member(key(server)).orElseThrow().observation());
         return servers.server(server).calls().stream()
@@ -117,9 +117,9 @@ class FenceRepairTest {
     }
 
     @Test
-    void theFenceOutlastsAcknowledgementTimeAndLeader() {
-        past.recovered("db1", "db2");
-        assertThat(probe("db1", WRITABLE)).isEqualTo(FENCES);
+    void theFenceSurvivesAnAcknowledgementALongDelayAndALeaderChange() {
+        pastRecoveries.addCompleted("db1", "db2");
+        assertThat(probe("db1", WRITABLE)).isEqualTo(FENCE_CALLS);
         assertThat(probe("db1", READ_ONLY)).isEmpty();
         log.propose(new Acknowledge(new Acknowledge.Scope(Acknowledge.Scope.Kind.ALL, ""), "ann", "seen", now));
         now = now.plus(Duration.ofDays(400));
@@ -129,58 +129,58 @@ class FenceRepairTest {
         log.setLeadership(new Leadership(true, 3, Optional.of("n1")));
         reconciler = newReconciler(Duration.ofHours(24));
 
-        assertThat(probe("db1", WRITABLE)).isEqualTo(FENCES);
+        assertThat(probe("db1", WRITABLE)).isEqualTo(FENCE_CALLS);
         assertThat(state("db1")).isEqualTo(State.FENCED);
-        assertThat(awaited).containsExactly(key("db1"));
+        assertThat(awaitedServers).containsExactly(key("db1"));
     }
 
     @Test
     void aServerThatReturnsAfterDaysIsFenced() {
-        past.recovered("db1", "db2");
+        pastRecoveries.addCompleted("db1", "db2");
         probe("db1", "db2 primary\ndb1 refused");
         now = now.plus(Duration.ofDays(3));
-        assertThat(probe("db1", WRITABLE)).isEqualTo(FENCES);
+        assertThat(probe("db1", WRITABLE)).isEqualTo(FENCE_CALLS);
     }
 
     @Test
     void aReleasedServerIsLeftWritable() {
-        past.recovered("db1", "db2");
+        pastRecoveries.addCompleted("db1", "db2");
         probe("db1", READ_ONLY);
         log.propose(StatusWriter.release(log, key("db1"), Topologies.NOW).orElseThrow());
         assertThat(probe("db1", WRITABLE)).isEmpty();
-        assertThat(awaited).isEmpty();
+        assertThat(awaitedServers).isEmpty();
     }
 
     @Test
     void zeroHoursDisablesEnforcement() {
         reconciler = newReconciler(Duration.ZERO);
         probe("db1", WRITABLE);
-        past.recovered("db1", "db2");
+        pastRecoveries.addCompleted("db1", "db2");
         assertThat(probe("db1", WRITABLE)).isEmpty();
     }
 
     @Test
     void aHalfPromotedCandidateIsFencedButALostReplicaIsNot() {
-        String uid = past.begun(RecoveryKind.PRIMARY, "db1");
+        String uid = pastRecoveries.addRunning(RecoveryKind.PRIMARY, "db1");
         log.propose(writer.change(uid, key("db3"), Event.FENCE, "any wording"));
-        past.ended(uid, "db2", "db3", "db4");
-        assertThat(probe("db3", "db2 primary\ndb3")).isEqualTo(FENCES);
+        pastRecoveries.complete(uid, "db2", "db3", "db4");
+        assertThat(probe("db3", "db2 primary\ndb3")).isEqualTo(FENCE_CALLS);
         assertThat(probe("db4", "db2 primary\ndb4")).isEmpty();
     }
 
     @Test
-    void offlineModeEndsOnlyWithTheRejoin() {
-        String uid = past.begun(RecoveryKind.CO_PRIMARY, "db1");
+    void offlineModeIsDisabledOnlyWhenTheServerHasRejoined() {
+        String uid = pastRecoveries.addRunning(RecoveryKind.CO_PRIMARY, "db1");
         log.propose(writer.change(uid, key("db1"), Event.OFFLINE_MODE, ""));
-        past.ended(uid, "db2");
-        assertThat(probe("db1", "db2 primary\n+ db1 writable")).isEqualTo(FENCES);
-        assertThat(probe("db1", "db2 primary\n+ db1 read-only")).containsExactly("turnAway false");
+        pastRecoveries.complete(uid, "db2");
+        assertThat(probe("db1", "db2 primary\n+ db1 writable")).isEqualTo(FENCE_CALLS);
+        assertThat(probe("db1", "db2 primary\n+ db1 read-only")).containsExactly("setOfflineMode false");
         assertThat(state("db1")).isEqualTo(State.REJOINED);
     }
 
     @Test
     void aReplicaOfTheFencedServerHasNotRejoined() {
-        past.recovered("db1", "db2", "db3");
+        pastRecoveries.addCompleted("db1", "db2", "db3");
         probe("db1", READ_ONLY + "\n+ db3");
         probe("db3", READ_ONLY + "\n+ db3");
         assertThat(state("db3")).isEqualTo(State.LOST);
@@ -188,8 +188,8 @@ class FenceRepairTest {
     }
 
     @Test
-    void aManualRebuildEndsFenceAndDowntimeBeforeTheSuccessorIsPolled() {
-        past.recovered("db1", "db2");
+    void endsTheFenceAndDowntimeIfAnOperatorMakesTheOldPrimaryTheSourceAgain() {
+        pastRecoveries.addCompleted("db1", "db2");
         log.propose(new MetadataChange.BeginDowntime(
                 new Downtime(key("db1"), "quorate", Downtime.LOST_IN_RECOVERY, NOW, NOW.plusSeconds(3600))));
         probe("db2", READ_ONLY);
@@ -200,55 +200,55 @@ class FenceRepairTest {
 
     @Test
     void aRebuiltPrimaryThatHasDiedIsReleasedSoThatItCanFailOver() {
-        past.recovered("db1", "db2");
+        pastRecoveries.addCompleted("db1", "db2");
         probe("db2", "db1 primary refused\n+ db2 io-connecting");
         assertThat(state("db1")).isEqualTo(State.RELEASED);
     }
 
     @Test
-    void theChannelThatACoPrimaryKeptIsNoRebuild() {
-        past.recovered(RecoveryKind.CO_PRIMARY, "db1", "db2");
-        assertThat(probe("db1", "db1 primary\n+ db2 writable")).isEqualTo(FENCES);
+    void staysFencedIfTheSuccessorOnlyKeptItsCoPrimaryChannel() {
+        pastRecoveries.addCompleted(RecoveryKind.CO_PRIMARY, "db1", "db2");
+        assertThat(probe("db1", "db1 primary\n+ db2 writable")).isEqualTo(FENCE_CALLS);
     }
 
     @Test
-    void aSwitchoverInProgressIsToleratedButARestartIsNot() {
-        past.recovered("db1", "db2");
+    void skipsTheFenceDuringAManualSwitchoverButNotAfterARestart() {
+        pastRecoveries.addCompleted("db1", "db2");
         probe("db1", "db2 primary\ndb1 read-only uptime=60s");
         assertThat(probe("db1", "db2 read-only\ndb1 uptime=65s")).isEmpty();
-        assertThat(probe("db1", "db2 primary\ndb1 uptime=70s")).isEqualTo(FENCES);
-        assertThat(probe("db1", "db2 read-only\ndb1 uptime=1s")).isEqualTo(FENCES);
+        assertThat(probe("db1", "db2 primary\ndb1 uptime=70s")).isEqualTo(FENCE_CALLS);
+        assertThat(probe("db1", "db2 read-only\ndb1 uptime=1s")).isEqualTo(FENCE_CALLS);
     }
 
     @Test
     void aRolledBackFailoverFencesNothing() {
-        String uid = past.begun(RecoveryKind.PRIMARY, "db1");
+        String uid = pastRecoveries.addRunning(RecoveryKind.PRIMARY, "db1");
         probe("db1", "db1 primary\n+ db2");
         log.propose(new RecoveryChange.RecordIntent(
                 uid, 1, new RecoveryRecord.RecoveryIntent(List.of(), Optional.of(key("db2")))));
         assertThat(probe("db1", "db1 primary\n+ db2")).isEmpty();
-        past.ended(uid, "");
+        pastRecoveries.complete(uid, "");
         assertThat(probe("db1", "db1 primary\n+ db2")).isEmpty();
         assertThat(log.state().recoveries().servers().all()).noneMatch(ServerStatus::isOpen);
     }
 
     @Test
     void aPromotionWhoseResultWasNeverCommittedStillFences() {
-        String uid = past.begun(RecoveryKind.PRIMARY, "db1");
+        String uid = pastRecoveries.addRunning(RecoveryKind.PRIMARY, "db1");
         log.propose(new RecoveryChange.RecordIntent(
                 uid, 1, new RecoveryRecord.RecoveryIntent(List.of(), Optional.of(key("db2")))));
         log.limitFormat(Formats.V2);
         probe("db2", WRITABLE);
         log.propose(new RecoveryChange.AbandonRecovery(uid, "the leader died", now));
         probe("db1", WRITABLE);
-        assertThat(probe("db1", WRITABLE)).isEqualTo(FENCES);
+        assertThat(probe("db1", WRITABLE)).isEqualTo(FENCE_CALLS);
     }
 
     @Test
     void anUpgradeDoesNotFenceServersThatWereBackInUse() {
-        String uid = past.recovered("db1", "db2");
+        String uid = pastRecoveries.addCompleted("db1", "db2");
         log.propose(new RecordSteps(uid, List.of(new RecordSteps.Step(NOW, "db1:3306 came back read-only"))));
-        past.recovered("db5", "db6");
+        pastRecoveries.addCompleted("db5", "db6");
         assertThat(probe("db1", WRITABLE)).isEmpty();
         now = now.plus(Duration.ofDays(2));
         assertThat(probe("db5", "db6 primary\ndb5")).isEmpty();
@@ -257,11 +257,11 @@ class FenceRepairTest {
 
     @Test
     void thePrimaryOfAnotherClusterAtTheSameAddressIsNotFenced() {
-        past.recovered("db1", "db2");
+        pastRecoveries.addCompleted("db1", "db2");
         String uuid = "00000000-0000-0000-0000-00000000000";
         String successor = "db2 primary gtid=" + uuid + "1:1-9," + uuid + "2:1-5\n";
         assertThat(probe("db1", successor + "db1 gtid=" + uuid + "1:1-12\n+ db7"))
-                .isEqualTo(FENCES);
+                .isEqualTo(FENCE_CALLS);
         assertThat(probe("db1", successor + "db1 gtid=" + uuid + "7:1-12\n+ db7"))
                 .isEmpty();
     }

@@ -38,13 +38,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class PendingSemiSyncTest {
 
-    private static final SemiSyncSettings OLD = new SemiSyncSettings(Duration.ofHours(1), 2, true, true);
+    private static final SemiSyncSettings PENDING_SETTINGS = new SemiSyncSettings(Duration.ofHours(1), 2, true, true);
     private static final String PRIMARY = "db1 primary semi-sync-replica wait=1";
-    private static final String FOLLOWED = PRIMARY + " clients=1\n+ db2 semi-sync-replica";
+    private static final String PRIMARY_WITH_REPLICA = PRIMARY + " clients=1\n+ db2 semi-sync-replica";
 
     private final FakeLog log = new FakeLog();
     private final List<OperationRequest> requests = new ArrayList<>();
-    private Topology topology = Topologies.parse(FOLLOWED);
+    private Topology topology = Topologies.parse(PRIMARY_WITH_REPLICA);
     private final Reconciler reconciler = Reconcilers.recording(
             new RecoveryServices(
                     "n1",
@@ -61,23 +61,23 @@ class PendingSemiSyncTest {
 
     @BeforeEach
     void tagThePrimary() {
-        log.propose(new MetadataChange.PutTag(key("db1"), PENDING_TAG, OLD.toTag()));
+        log.propose(new MetadataChange.PutTag(key("db1"), PENDING_TAG, PENDING_SETTINGS.toTag()));
     }
 
-    private void observe(String drawing, Instant began) {
-        topology = Topologies.parse(drawing);
+    private void observe(String topologyText, Instant probedAt) {
+        topology = Topologies.parse(topologyText);
         topology.members()
                 .forEach(member -> reconciler.observe(
                         member.isLastCheckValid()
                                 ? Observation.unprobed(member.key())
-                                        .succeeded(member.instance().orElseThrow(), began, began)
+                                        .succeeded(member.instance().orElseThrow(), probedAt, probedAt)
                                 : member.observation()));
     }
 
-    private PlanningResult plan(String drawing) {
+    private PlanningResult plan(String topologyText) {
         return requests.get(0)
                 .operation()
-                .plan(new PlanContext(Topologies.parse(drawing), OperationPolicy.DEFAULTS, NOW));
+                .plan(new PlanContext(Topologies.parse(topologyText), OperationPolicy.DEFAULTS, NOW));
     }
 
     private boolean isTagged() {
@@ -86,12 +86,12 @@ class PendingSemiSyncTest {
     }
 
     @Test
-    void theOldSettingsAreAppliedAsFarAsReplicasAcknowledge() {
-        observe(FOLLOWED, NOW);
-        observe(FOLLOWED, NOW);
+    void appliesThePendingSettingsWithTheWaitCountCappedAtTheReplicaCount() {
+        observe(PRIMARY_WITH_REPLICA, NOW);
+        observe(PRIMARY_WITH_REPLICA, NOW);
 
         assertThat(requests).hasSize(1);
-        assertThat(((PlanningResult.Ready) plan(FOLLOWED))
+        assertThat(((PlanningResult.Ready) plan(PRIMARY_WITH_REPLICA))
                         .plan()
                         .stages()
                         .get(0)
@@ -104,7 +104,7 @@ class PendingSemiSyncTest {
                                 new ServerAction.ConfigureSemiSync(
                                         new SemiSyncSettings(Duration.ofHours(1), 1, true, true))),
                         new Step.SetSemiSync(key("db1"), Step.SetSemiSync.Side.SOURCE, true));
-        assertThat(plan(FOLLOWED + " io-error")).isInstanceOf(PlanningResult.Refusal.class);
+        assertThat(plan(PRIMARY_WITH_REPLICA + " io-error")).isInstanceOf(PlanningResult.Refusal.class);
     }
 
     @ParameterizedTest
@@ -116,11 +116,11 @@ class PendingSemiSyncTest {
                 PRIMARY + " clients=1 wait=2\n+ db2 semi-sync-replica",
                 PRIMARY + " clients=1 read-only\n+ db2 semi-sync-replica",
                 PRIMARY + " clients=1 downtime=10m\n+ db2 semi-sync-replica",
-                FOLLOWED + " refused",
-                FOLLOWED + " io-error"
+                PRIMARY_WITH_REPLICA + " refused",
+                PRIMARY_WITH_REPLICA + " io-error"
             })
-    void theTagStaysWhileCommitsCouldBlockOrThePrimaryIsSetAside(String drawing) {
-        observe(drawing, NOW);
+    void keepsTheTagIfCommitsCouldBlockOrThePrimaryIsUnavailable(String topologyText) {
+        observe(topologyText, NOW);
 
         assertThat(requests).isEmpty();
         assertThat(isTagged()).isTrue();
@@ -129,7 +129,7 @@ class PendingSemiSyncTest {
     @Test
     void nothingChangesWhileRecoveriesAreDisabled() {
         log.propose(new RecoveryChange.SetRecoveriesDisabled(true));
-        observe(FOLLOWED, NOW);
+        observe(PRIMARY_WITH_REPLICA, NOW);
 
         assertThat(requests).isEmpty();
     }
@@ -137,14 +137,14 @@ class PendingSemiSyncTest {
     @Test
     void semiSyncThatAnOperatorDisablesLaterStaysOff() {
         observe("db1 primary semi-sync-active clients=1\n+ db2 semi-sync-replica", NOW);
-        observe(FOLLOWED, NOW);
+        observe(PRIMARY_WITH_REPLICA, NOW);
 
         assertThat(isTagged()).isFalse();
         assertThat(requests).isEmpty();
     }
 
     @Test
-    void aReplicaLosesTheTagOnlyByAProbeFromAfterItsPromotion() {
+    void removesTheTagFromAReplicaOnlyIfTheProbeIsNewerThanItsPromotion() {
         observe("db2 primary\n+ db1", NOW.minusSeconds(1));
         assertThat(isTagged()).isTrue();
 

@@ -80,15 +80,15 @@ class ReconcilerTest {
     private final List<OperationRequest> requests = new ArrayList<>();
     private Function<OperationRequest, CompletionStage<OperationReport>> operations =
             request -> CompletableFuture.completedFuture(Reconcilers.refused(request));
-    private Reconciler.Settings settings = new Reconciler.Settings(Reconcilers.A_DAY, false);
+    private Reconciler.Settings settings = new Reconciler.Settings(Reconcilers.ONE_DAY, false);
     private RecoveryPolicy policy = RecoveryPolicy.DEFAULT;
     private int clusterLookups;
-    private String drawing = HEALTHY;
+    private String topologyText = HEALTHY;
     private FakeServers servers = FakeServers.of(Topologies.parse(HEALTHY));
     private Reconciler reconciler = newReconciler();
 
     @Test
-    void aHealthyServerCostsNoTaskAndNoClusterLookup() {
+    void startsNoTaskAndLooksUpNoClusterForAHealthyServer() {
         start(HEALTHY);
         log.propose(new MetadataChange.PutTag(DB2, "rack", "a1"));
 
@@ -96,15 +96,15 @@ class ReconcilerTest {
         observe("db2");
         reconciler.tick();
 
-        assertThat(tasks.started).isZero();
+        assertThat(tasks.startedTaskCount).isZero();
         assertThat(clusterLookups).isZero();
     }
 
     @Test
-    void observeOnlyChangesNeitherServersNorTheLog() {
-        settings = new Reconciler.Settings(Reconcilers.A_DAY, true);
+    void observeOnlyModeChangesNeitherServersNorTheRaftLog() {
+        settings = new Reconciler.Settings(Reconcilers.ONE_DAY, true);
         start(RETURNED_WRITABLE);
-        new PastRecoveries(log).recovered("db1", "db2");
+        new PastRecoveries(log).addCompleted("db1", "db2");
         leaveTimeoutLowered(DB1);
         int changes = log.proposed().size();
 
@@ -119,12 +119,12 @@ class ReconcilerTest {
     @ValueSource(booleans = {true, false})
     void aFenceWaitsWhileAnotherTaskFencesTheSameServer(boolean isByFailover) {
         start(RETURNED_WRITABLE);
-        new PastRecoveries(log).recovered("db1", "db2");
-        FenceAttempts.Turn other = activity.fences().awaitTurn(DB1, tasks);
+        new PastRecoveries(log).addCompleted("db1", "db2");
+        FenceAttempts.Turn otherAttempt = activity.fences().awaitTurn(DB1, tasks);
         List<List<String>> callsWhileWaiting = new ArrayList<>();
         tasks.whileWaiting = () -> {
             callsWhileWaiting.add(calls("db1"));
-            other.close();
+            otherAttempt.close();
         };
 
         if (isByFailover) {
@@ -140,7 +140,7 @@ class ReconcilerTest {
     @Test
     void aFenceDoesNotWaitForeverForAnAttemptThatIsStuck() {
         start(RETURNED_WRITABLE);
-        new PastRecoveries(log).recovered("db1", "db2");
+        new PastRecoveries(log).addCompleted("db1", "db2");
         try (FenceAttempts.Turn stuck = activity.fences().awaitTurn(DB1, tasks)) {
             observe("db1");
         }
@@ -153,7 +153,7 @@ class ReconcilerTest {
         settings = new Reconciler.Settings(Duration.ZERO, false);
         failToFence();
         tasks.advance(Duration.ofSeconds(59));
-        servers.server("db1").comeUp();
+        servers.server("db1").makeReachable();
 
         tasks.advance(Duration.ofMillis(200));
 
@@ -165,7 +165,7 @@ class ReconcilerTest {
     void fenceRetriesEndAfterAMinute() {
         failToFence();
         tasks.advance(Duration.ofSeconds(61));
-        servers.server("db1").comeUp();
+        servers.server("db1").makeReachable();
 
         tasks.advance(Duration.ofSeconds(5));
 
@@ -175,14 +175,14 @@ class ReconcilerTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void fenceRetriesEndWithTheFenceOrTheLease(boolean isReleased) {
+    void fenceRetriesStopWhenTheFenceIsReleasedOrTheLeaseIsLost(boolean isReleased) {
         String uid = failToFence();
         if (isReleased) {
             log.propose(new StatusWriter(log, tasks).change(uid, DB1, ServerStatus.Event.RELEASED, ""));
         } else {
             loseLeadership();
         }
-        servers.server("db1").comeUp();
+        servers.server("db1").makeReachable();
 
         tasks.advance(Duration.ofSeconds(5));
 
@@ -193,20 +193,20 @@ class ReconcilerTest {
     void aFenceDoesNotWaitForARunningRejoinButOtherRepairsDo() {
         policy = policy.with(RecoveryPolicy.LostServers.DEFAULT.with(RecoveryPolicy.OnReturn.ATTACH));
         start(RETURNED_WRITABLE);
-        new PastRecoveries(log).recovered("db1", "db2");
+        new PastRecoveries(log).addCompleted("db1", "db2");
         CompletableFuture<OperationReport> rejoin = new CompletableFuture<>();
         operations = request -> rejoin;
         List<String> callsDuringRejoin = new ArrayList<>();
         tasks.whileWaiting = () -> {
             leaveTimeoutLowered(DB1);
-            drawing = RETURNED_WRITABLE;
+            topologyText = RETURNED_WRITABLE;
             observe("db1");
             tickFor(5);
             callsDuringRejoin.addAll(calls("db1"));
             rejoin.complete(Reconcilers.refused(requests.get(0)));
         };
         tasks.advance(Duration.ofSeconds(60));
-        drawing = RETURNED_WRITABLE + " read-only";
+        topologyText = RETURNED_WRITABLE + " read-only";
 
         observe("db1");
 
@@ -244,9 +244,9 @@ class ReconcilerTest {
 
     @ParameterizedTest
     @CsvSource({"1, true", "5, true", "14, true", "20, false"})
-    void onlyAValueThatQuorateSetsIsReplacedByTheStoredTimeout(long current, boolean isRestored) {
+    void restoresTheTimeoutOnlyIfQuorateLoweredIt(long currentTimeout, boolean isRestored) {
         lowerTimeout();
-        servers.server("db2").setNetTimeout(current);
+        servers.server("db2").setNetTimeout(currentTimeout);
 
         tickFor(4);
 
@@ -256,14 +256,14 @@ class ReconcilerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"lease lost before", "lease lost while connecting", "maintenance", "recovery"})
-    void aLoweredTimeoutIsLeftAlone(String cause) {
+    void doesNotRestoreTheTimeoutWithoutTheLeaseOrDuringMaintenanceOrRecovery(String cause) {
         lowerTimeout();
         tickFor(1);
         switch (cause) {
             case "lease lost before" -> loseLeadership();
             case "lease lost while connecting" -> servers.server("db2").before("readStatus", this::loseLeadership);
-            case "maintenance" -> lock(DB2);
-            default -> new PastRecoveries(log).begun(RecoveryKind.PRIMARY, "db1");
+            case "maintenance" -> beginMaintenance(DB2);
+            default -> new PastRecoveries(log).addRunning(RecoveryKind.PRIMARY, "db1");
         }
 
         tickFor(10);
@@ -274,12 +274,12 @@ class ReconcilerTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void theLeaderFinishesAnInheritedReconnectOutsideMaintenance(boolean isInMaintenance) {
+    void finishesAPreviousLeadersReconnectUnlessInMaintenance(boolean isInMaintenance) {
         start(HEALTHY);
-        servers.server("db2").stopReceiving();
+        servers.server("db2").stopIoThread();
         log.propose(new MetadataChange.PutTag(DB2, ReconnectIntent.TAG, DB1 + " 47"));
         if (isInMaintenance) {
-            lock(DB2);
+            beginMaintenance(DB2);
         }
 
         observe("db2");
@@ -300,7 +300,7 @@ class ReconcilerTest {
         reconciler.reconnects().start(DB2, channel, tasks.instant(), results::add);
         assertThat(reconciler.reconnects().mayStart(DB2, DB1)).isFalse();
         loseLeadership();
-        servers.server("db2").mend("start");
+        servers.server("db2").stopFailing("start");
 
         tickFor(3);
 
@@ -329,7 +329,7 @@ class ReconcilerTest {
     }
 
     private void start(String topology) {
-        drawing = topology;
+        topologyText = topology;
         servers = FakeServers.of(Topologies.parse(topology));
         log.propose(new FleetChange.Discover(new TreeSet<>(List.of(DB1, DB2))));
         log.propose(new RecoveryChange.MigrateServerStatuses(NOW));
@@ -352,7 +352,7 @@ class ReconcilerTest {
     private Reconciler newReconciler() {
         ClusterLookup clusters = server -> {
             clusterLookups++;
-            return Optional.of(Topologies.parse(drawing, tasks.instant()));
+            return Optional.of(Topologies.parse(topologyText, tasks.instant()));
         };
         return new Reconciler(
                 services(),
@@ -368,8 +368,8 @@ class ReconcilerTest {
 
     private String failToFence() {
         start(RETURNED_WRITABLE);
-        String uid = new PastRecoveries(log).recovered("db1", "db2");
-        servers.server("db1").die();
+        String uid = new PastRecoveries(log).addCompleted("db1", "db2");
+        servers.server("db1").makeUnreachable();
         startFailoverFence();
         return uid;
     }
@@ -389,7 +389,7 @@ class ReconcilerTest {
         log.propose(new MetadataChange.PutTag(server, LoweredTimeout.TAG, "47"));
     }
 
-    private void lock(InstanceKey server) {
+    private void beginMaintenance(InstanceKey server) {
         log.propose(new MetadataChange.LockServers(
                 new TreeSet<>(List.of(server)), "ann", "new disk", NOW, NOW.plusSeconds(3600)));
     }
@@ -410,7 +410,7 @@ class ReconcilerTest {
     }
 
     private Observation observation(String server) {
-        return Topologies.parse(drawing, tasks.instant())
+        return Topologies.parse(topologyText, tasks.instant())
                 .member(key(server))
                 .orElseThrow()
                 .observation();
@@ -422,20 +422,20 @@ class ReconcilerTest {
 
     /** Runs tasks on the calling thread, and timers when the test advances the clock. */
     private static final class ManualTasks implements Tasks {
-        private record Timer(Instant at, Runnable task) {}
+        private record Timer(Instant dueAt, Runnable task) {}
 
         private final List<Timer> timers = new ArrayList<>();
         private Instant now = NOW;
-        int started;
+        int startedTaskCount;
 
         /** What other threads do during the next wait. */
         Runnable whileWaiting = () -> {};
 
         void advance(Duration length) {
             Instant end = now.plus(length);
-            while (!timers.isEmpty() && !timers.get(0).at().isAfter(end)) {
+            while (!timers.isEmpty() && !timers.get(0).dueAt().isAfter(end)) {
                 Timer timer = timers.remove(0);
-                now = timer.at();
+                now = timer.dueAt();
                 timer.task().run();
             }
             now = end;
@@ -463,22 +463,22 @@ class ReconcilerTest {
 
         @Override
         public void execute(Runnable task) {
-            started++;
+            startedTaskCount++;
             task.run();
         }
 
         @Override
         public void schedule(Duration delay, Runnable task) {
             timers.add(new Timer(now.plus(delay), task));
-            timers.sort(Comparator.comparing(Timer::at));
+            timers.sort(Comparator.comparing(Timer::dueAt));
         }
 
         @Override
         public boolean waitFor(CompletionStage<?> stage, Duration limit) {
             if (!stage.toCompletableFuture().isDone()) {
-                Runnable others = whileWaiting;
+                Runnable concurrentWork = whileWaiting;
                 whileWaiting = () -> {};
-                others.run();
+                concurrentWork.run();
             }
             return stage.toCompletableFuture().isDone();
         }

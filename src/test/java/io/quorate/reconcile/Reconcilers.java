@@ -16,7 +16,7 @@ import java.util.function.Function;
 /** Builds reconcilers for tests. */
 public final class Reconcilers {
 
-    static final Duration A_DAY = Duration.ofHours(24);
+    static final Duration ONE_DAY = Duration.ofHours(24);
 
     private Reconcilers() {}
 
@@ -38,7 +38,7 @@ public final class Reconcilers {
             ClusterLookup clusters,
             Function<OperationRequest, CompletionStage<OperationReport>> operations) {
         return new Reconciler(
-                services, new Reconciler.Settings(A_DAY, false), clusters, operations, keys -> {}, keys -> {});
+                services, new Reconciler.Settings(ONE_DAY, false), clusters, operations, keys -> {}, keys -> {});
     }
 
     static OperationReport refused(OperationRequest request) {

@@ -41,21 +41,21 @@ import org.junit.jupiter.api.Test;
 /** Which servers rejoin automatically. {@code RejoinTest} covers what the operation does to them. */
 class RejoinRepairTest {
 
-    private static final String RETURNED = """
+    private static final String OLD_PRIMARY_RETURNED = """
             db2 primary gtid=1-905
             + db4 gtid=1-905
             db1 gtid=1-900 read-only
             """;
 
     private final FakeLog log = new FakeLog();
-    private final String uid = new PastRecoveries(log).recovered("db1", "db2", "db3");
-    private final List<String> asked = new ArrayList<>();
-    private Function<OperationRequest, OperationReport> answer = RejoinRepairTest::done;
+    private final String uid = new PastRecoveries(log).addCompleted("db1", "db2", "db3");
+    private final List<String> requestedOperations = new ArrayList<>();
+    private Function<OperationRequest, OperationReport> operationResult = RejoinRepairTest::succeeded;
     private Instant now = Topologies.NOW.plusSeconds(60);
-    private Topology topology = Topologies.parse(RETURNED, now);
+    private Topology topology = Topologies.parse(OLD_PRIMARY_RETURNED, now);
     private final Reconciler reconciler = newReconciler(OnReturn.ATTACH);
 
-    private static OperationReport done(OperationRequest request) {
+    private static OperationReport succeeded(OperationRequest request) {
         return new OperationReport.Ended(
                 request.operation(), Prediction.UNCHANGED, new PlanReport(List.of(), Map.of()));
     }
@@ -72,8 +72,8 @@ class RejoinRepairTest {
                 Runnable::run,
                 new RecoveryActivity());
         return Reconcilers.of(services, key -> Optional.of(topology), request -> {
-            asked.add(request.operation().describe());
-            return CompletableFuture.completedFuture(answer.apply(request));
+            requestedOperations.add(request.operation().describe());
+            return CompletableFuture.completedFuture(operationResult.apply(request));
         });
     }
 
@@ -81,17 +81,17 @@ class RejoinRepairTest {
         observe(reconciler, server);
     }
 
-    private void observe(Reconciler by, String server) {
-        by.observe(
+    private void observe(Reconciler target, String server) {
+        target.observe(
                 topology.member(Topologies.key(server)).map(Member::observation).orElseThrow());
     }
 
-    private void see(String picture) {
-        topology = Topologies.parse(picture, now);
+    private void setTopology(String topologyText) {
+        topology = Topologies.parse(topologyText, now);
     }
 
     /** The timeline without the steps of the fence. */
-    private List<String> steps() {
+    private List<String> timeline() {
         return log.state().recoveries().stepsOf(uid).stream()
                 .map(RecoveryStep::message)
                 .filter(step -> !step.contains("it stays fenced"))
@@ -102,212 +102,213 @@ class RejoinRepairTest {
     void anOldPrimaryRejoinsOnceAndItsTimelineSaysSo() {
         observe("db1");
         observe("db1");
-        assertThat(asked).containsExactly("let db1:3306 rejoin below db2:3306");
-        assertThat(steps()).containsExactly("db1:3306 rejoined: it replicates from db2:3306");
+        assertThat(requestedOperations).containsExactly("let db1:3306 rejoin below db2:3306");
+        assertThat(timeline()).containsExactly("db1:3306 rejoined: it replicates from db2:3306");
         observe(newReconciler(OnReturn.ATTACH), "db1");
-        assertThat(asked).hasSize(1);
+        assertThat(requestedOperations).hasSize(1);
     }
 
     @Test
-    void theTimeLimitHoldsWhileTheHistoryIsUnchanged() {
+    void noServerRejoinsAfterTheTimeLimitEvenIfTheHistoryIsUnchanged() {
         observe("db2");
         now = now.plus(Duration.ofHours(25));
-        see(RETURNED);
+        setTopology(OLD_PRIMARY_RETURNED);
         observe("db1");
-        assertThat(asked).isEmpty();
+        assertThat(requestedOperations).isEmpty();
     }
 
     @Test
     void noCloneBeginsAfterTheTimeLimit() {
-        answer = request -> {
+        operationResult = request -> {
             now = now.plus(Duration.ofHours(25));
             return new OperationReport.Refused(request.operation(), Refusal.of(RefusalCode.PURGED, "purged"));
         };
         observe(newReconciler(OnReturn.CLONE), "db1");
-        assertThat(asked).containsExactly("let db1:3306 rejoin below db2:3306");
+        assertThat(requestedOperations).containsExactly("let db1:3306 rejoin below db2:3306");
     }
 
     @Test
     void aRejoinThatAShutdownInterruptsIsRepeatedAfterTheRestart() {
-        answer = request -> {
+        operationResult = request -> {
             reconciler.stop();
             return new OperationReport.Broken(request.operation(), "interrupted");
         };
         observe("db1");
-        assertThat(steps()).isEmpty();
+        assertThat(timeline()).isEmpty();
 
-        answer = RejoinRepairTest::done;
+        operationResult = RejoinRepairTest::succeeded;
         observe(newReconciler(OnReturn.ATTACH), "db1");
-        assertThat(asked).hasSize(2);
+        assertThat(requestedOperations).hasSize(2);
     }
 
     @Test
     void aLostReplicaRejoins() {
-        see("""
+        setTopology("""
                 db2 primary
                 db1 timeout
                 + db3 io-error read-only
                 """);
         observe("db3");
-        assertThat(asked).containsExactly("let db3:3306 rejoin below db2:3306");
+        assertThat(requestedOperations).containsExactly("let db3:3306 rejoin below db2:3306");
     }
 
     @Test
-    void aLostReplicaThatHasFoundItsOldSourceIsStoppedFirst() {
-        see("""
+    void aLostReplicaIsStoppedFirstIfItReconnectedToTheOldPrimary() {
+        setTopology("""
                 db2 primary
                 db1 read-only
                 + db3 read-only
                 """);
         observe("db3");
-        see("""
+        setTopology("""
                 db2 primary
                 db1 read-only
                 + db3 stopped read-only
                 """);
         observe("db3");
-        assertThat(asked).hasSize(2).last().isEqualTo("let db3:3306 rejoin below db2:3306");
-        assertThat(asked.get(0)).contains("stop");
+        assertThat(requestedOperations).hasSize(2).last().isEqualTo("let db3:3306 rejoin below db2:3306");
+        assertThat(requestedOperations.get(0)).contains("stop");
     }
 
     @Test
-    void nothingIsDoneUnlessThePolicySaysSo() {
+    void noServerRejoinsIfThePolicyIsNever() {
         observe(newReconciler(OnReturn.NEVER), "db1");
-        assertThat(asked).isEmpty();
+        assertThat(requestedOperations).isEmpty();
     }
 
     @Test
-    void nothingIsDoneByANodeThatDoesNotLead() {
+    void aFollowerStartsNoRejoin() {
         log.setLeadership(new Leadership(false, 2, Optional.of("n2")));
         observe("db1");
-        assertThat(asked).isEmpty();
+        assertThat(requestedOperations).isEmpty();
     }
 
     @Test
-    void nothingIsDoneWhileRecoveriesAreDisabled() {
+    void noServerRejoinsWhileRecoveriesAreDisabled() {
         log.propose(new SetRecoveriesDisabled(true));
         observe("db1");
-        assertThat(asked).isEmpty();
+        assertThat(requestedOperations).isEmpty();
     }
 
     @Test
     void aServerThatAnOperatorMadeWritableOrDowntimedIsLeftAlone() {
-        see(RETURNED.replace(" read-only", ""));
+        setTopology(OLD_PRIMARY_RETURNED.replace(" read-only", ""));
         observe("db1");
-        see(RETURNED);
+        setTopology(OLD_PRIMARY_RETURNED);
         log.propose(new MetadataChange.BeginDowntime(
                 new Downtime(Topologies.key("db1"), "ann", "new disk", now, now.plusSeconds(60))));
         observe("db1");
-        assertThat(asked).isEmpty();
-        assertThat(steps()).isEmpty();
+        assertThat(requestedOperations).isEmpty();
+        assertThat(timeline()).isEmpty();
         log.propose(new MetadataChange.BeginDowntime(
                 new Downtime(Topologies.key("db1"), "quorate", Downtime.LOST_IN_RECOVERY, now, now.plusSeconds(60))));
         observe("db1");
-        assertThat(asked).hasSize(1);
+        assertThat(requestedOperations).hasSize(1);
     }
 
     @Test
     void noServerRejoinsAClusterThatIsDowntimed() {
-        see("* cluster-downtime=10m\n" + RETURNED);
+        setTopology("* cluster-downtime=10m\n" + OLD_PRIMARY_RETURNED);
         observe("db1");
-        assertThat(asked).isEmpty();
-        assertThat(steps()).isEmpty();
+        assertThat(requestedOperations).isEmpty();
+        assertThat(timeline()).isEmpty();
     }
 
     @Test
     void aLostReplicaWhoseReplicationWasResetIsLeftAlone() {
-        see("""
+        setTopology("""
                 db2 primary
                 db3 read-only
                 """);
         observe("db3");
-        assertThat(asked).isEmpty();
+        assertThat(requestedOperations).isEmpty();
     }
 
     @Test
     void noServerRejoinsBelowAReadOnlyPrimary() {
-        see(RETURNED.replace("db2 primary", "db2 read-only"));
+        setTopology(OLD_PRIMARY_RETURNED.replace("db2 primary", "db2 read-only"));
         observe("db1");
-        assertThat(asked).isEmpty();
+        assertThat(requestedOperations).isEmpty();
     }
 
     @Test
     void aServerThatReplicatesOrHasRejoinedIsLeftAlone() {
-        see("""
+        setTopology("""
                 db2 primary
                 + db1 read-only
                 """);
         observe("db1");
         log.propose(
                 new RecoveryChange.SetServerStatus(uid, Topologies.key("db1"), ServerStatus.Event.REJOINED, now, ""));
-        see(RETURNED);
+        setTopology(OLD_PRIMARY_RETURNED);
         observe("db1");
-        assertThat(asked).isEmpty();
+        assertThat(requestedOperations).isEmpty();
     }
 
     @Test
     void errantTransactionsEndTheAttempts() {
-        answer = request -> new OperationReport.Refused(
+        operationResult = request -> new OperationReport.Refused(
                 request.operation(), Refusal.of(RefusalCode.OWN_TRANSACTIONS, "it has transactions of its own"));
         observe("db1");
         now = now.plusSeconds(60);
         observe("db1");
-        assertThat(asked).hasSize(1);
-        assertThat(steps()).containsExactly("db1:3306 was not rejoined automatically: it has transactions of its own");
+        assertThat(requestedOperations).hasSize(1);
+        assertThat(timeline())
+                .containsExactly("db1:3306 was not rejoined automatically: it has transactions of its own");
     }
 
     @Test
     void aCloneIsAnnouncedInTheTimelineBeforeItStarts() {
-        answer = request -> request.operation().describe().contains("ALL DATA")
-                ? done(request)
+        operationResult = request -> request.operation().describe().contains("ALL DATA")
+                ? succeeded(request)
                 : new OperationReport.Refused(
                         request.operation(), Refusal.of(RefusalCode.OWN_TRANSACTIONS, "it has 1-7 of its own"));
         observe(newReconciler(OnReturn.CLONE), "db1");
-        assertThat(asked)
+        assertThat(requestedOperations)
                 .containsExactly(
                         "let db1:3306 rejoin below db2:3306",
                         "replace ALL DATA of db1:3306 with a clone, and let it rejoin below db2:3306");
-        assertThat(steps())
+        assertThat(timeline())
                 .hasSize(2)
                 .first()
                 .asString()
                 .startsWith("All data on db1:3306 will be replaced by a clone, because it has 1-7 of its own. ");
-        assertThat(steps()).last().isEqualTo("db1:3306 rejoined: it replicates from db2:3306");
+        assertThat(timeline()).last().isEqualTo("db1:3306 rejoined: it replicates from db2:3306");
     }
 
     @Test
     void aRefusedCloneEndsTheAttempts() {
-        answer = request -> new OperationReport.Refused(
+        operationResult = request -> new OperationReport.Refused(
                 request.operation(), Refusal.of(RefusalCode.OWN_TRANSACTIONS, "it has 1-7 of its own"));
         observe(newReconciler(OnReturn.CLONE), "db1");
-        assertThat(asked).hasSize(2);
-        assertThat(steps()).last().isEqualTo("db1:3306 was not rejoined automatically: it has 1-7 of its own");
+        assertThat(requestedOperations).hasSize(2);
+        assertThat(timeline()).last().isEqualTo("db1:3306 was not rejoined automatically: it has 1-7 of its own");
     }
 
     @Test
     void aTemporaryRefusalIsRetried() {
-        answer = request -> new OperationReport.Refused(
+        operationResult = request -> new OperationReport.Refused(
                 request.operation(), Refusal.of(RefusalCode.LOCKED, "db1:3306 is already in maintenance by ann"));
         observe("db1");
         observe("db1");
-        assertThat(asked).hasSize(1);
-        assertThat(steps()).isEmpty();
-        answer = RejoinRepairTest::done;
+        assertThat(requestedOperations).hasSize(1);
+        assertThat(timeline()).isEmpty();
+        operationResult = RejoinRepairTest::succeeded;
         now = now.plusSeconds(6);
         observe("db1");
-        assertThat(asked).hasSize(2);
-        assertThat(steps()).hasSize(1);
+        assertThat(requestedOperations).hasSize(2);
+        assertThat(timeline()).hasSize(1);
     }
 
     @Test
     void aNodeThatHasJustStartedRetriesWhenNoAccountIsKnown() {
-        answer = request ->
+        operationResult = request ->
                 new OperationReport.Refused(request.operation(), Refusal.of(RefusalCode.NOBODY, "no account is known"));
         Reconciler reconciler = newReconciler(OnReturn.ATTACH);
         observe(reconciler, "db1");
-        assertThat(steps()).isEmpty();
+        assertThat(timeline()).isEmpty();
         now = now.plusSeconds(31);
         observe(reconciler, "db1");
-        assertThat(steps()).containsExactly("db1:3306 was not rejoined automatically: no account is known");
+        assertThat(timeline()).containsExactly("db1:3306 was not rejoined automatically: no account is known");
     }
 }

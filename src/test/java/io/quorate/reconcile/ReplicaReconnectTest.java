@@ -51,7 +51,7 @@ class ReplicaReconnectTest {
     void anotherProcessFinishesAnInterruptedReconnect() {
         replica.failOn("start", ProbeFailure.Kind.TIMEOUT);
         reconnect.run();
-        replica.mend("start");
+        replica.stopFailing("start");
 
         newReconnect().run();
 
@@ -71,7 +71,7 @@ class ReplicaReconnectTest {
 
     @Test
     void aThreadThatAnOperatorStoppedStaysStopped() {
-        replica.stopReceiving();
+        replica.stopIoThread();
         assertThat(reconnect.run()).isEqualTo(ForcedReconnect.Result.INCONCLUSIVE);
         assertThat(replica.isIoRunning()).isFalse();
         assertThat(reconnect.isUnfinished()).isFalse();
@@ -107,13 +107,13 @@ class ReplicaReconnectTest {
         reconnect.run();
         assertThat(reconnect.isUnfinished()).isTrue();
 
-        replica.mend("start");
+        replica.stopFailing("start");
         assertThat(reconnect.run()).isEqualTo(ForcedReconnect.Result.CONNECTED);
         assertThat(reconnect.isUnfinished()).isFalse();
     }
 
     @Test
-    void noThreadIsStartedTowardsASourceThatARecoveryReplaces() {
+    void doesNotStartTheIoThreadIfARecoveryReplacesTheSource() {
         replica.before("stop", () -> permission = Permission.LATER);
         reconnect.run();
         assertThat(reconnect.isUnfinished()).isTrue();

@@ -32,19 +32,23 @@ class SemiSyncReplicaRepairTest {
     private static final String BLOCKED = "db1 primary\n+ db2 semi-sync-active wait=1 clients=0 semi-sync-timeout=1h";
 
     private final FakeLog log = new FakeLog();
-    private ClusterFilter covered = ClusterFilter.of(List.of("*"));
+    private ClusterFilter clusterFilter = ClusterFilter.of(List.of("*"));
     private boolean isObserveOnly;
 
-    private List<OperationRequest> requests(String drawing) {
-        Topology topology = Topologies.parse(drawing);
-        RecoveryPolicy.Scope usual = RecoveryPolicy.Scope.DEFAULT;
+    private List<OperationRequest> requests(String topologyText) {
+        Topology topology = Topologies.parse(topologyText);
+        RecoveryPolicy.Scope defaults = RecoveryPolicy.Scope.DEFAULT;
         RecoveryServices services = new RecoveryServices(
                 "n1",
                 log,
                 FakeServers.of(topology),
                 (point, values, listener) -> HookResult.of(point, List.of()),
                 Policies.uniform(RecoveryPolicy.DEFAULT.with(new RecoveryPolicy.Scope(
-                        covered, ClusterFilter.NONE, usual.recoveryBlock(), usual.detectionBlock(), isObserveOnly))),
+                        clusterFilter,
+                        ClusterFilter.NONE,
+                        defaults.recoveryBlock(),
+                        defaults.detectionBlock(),
+                        isObserveOnly))),
                 "",
                 new ThreadTasks(Runnable::run, () -> NOW),
                 Runnable::run,
@@ -69,7 +73,7 @@ class SemiSyncReplicaRepairTest {
         isObserveOnly = true;
         assertThat(requests(BLOCKED)).isEmpty();
         isObserveOnly = false;
-        covered = ClusterFilter.NONE;
+        clusterFilter = ClusterFilter.NONE;
         assertThat(requests(BLOCKED)).isEmpty();
     }
 
@@ -83,8 +87,8 @@ class SemiSyncReplicaRepairTest {
                 BLOCKED + " wait=2 clients=1",
                 BLOCKED + "\n  + db3 semi-sync-replica io-error"
             })
-    void aReplicaThatMayNeedSemiSyncOrIsSetAsideIsLeftAlone(String drawing) {
-        assertThat(requests(drawing)).isEmpty();
+    void skipsAReplicaThatMayNeedSemiSyncOrIsDowntimedOrInMaintenance(String topologyText) {
+        assertThat(requests(topologyText)).isEmpty();
     }
 
     @Test

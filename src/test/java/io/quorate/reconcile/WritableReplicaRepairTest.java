@@ -32,8 +32,8 @@ class WritableReplicaRepairTest {
 
     private final FakeLog log = new FakeLog();
 
-    private List<OperationRequest> requests(boolean isEnabled, String drawing) {
-        Topology topology = Topologies.parse(drawing);
+    private List<OperationRequest> requests(boolean isEnabled, String topologyText) {
+        Topology topology = Topologies.parse(topologyText);
         RecoveryServices services = new RecoveryServices(
                 "n1",
                 log,
@@ -71,8 +71,8 @@ class WritableReplicaRepairTest {
                 WRITABLE + " maintenance",
                 "db1 co-primary=db2 writable\n+ db2 writable"
             })
-    void aServerThatMayBeWritableOnPurposeIsLeftAlone(String drawing) {
-        assertThat(requests(true, drawing)).isEmpty();
+    void aServerThatMayBeWritableOnPurposeIsLeftAlone(String topologyText) {
+        assertThat(requests(true, topologyText)).isEmpty();
     }
 
     @Test

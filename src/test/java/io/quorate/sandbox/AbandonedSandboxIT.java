@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 class AbandonedSandboxIT {
 
     @TempDir
-    private Path work;
+    private Path workFolder;
 
     /** The owning process: starts a server, prints the server's process ID, and waits forever. */
     static final class Owner {
@@ -46,7 +46,7 @@ class AbandonedSandboxIT {
 
         assertThat(owner.waitFor()).isEqualTo(128 + 15);
         assertThat(server.isAlive()).isFalse();
-        assertThat(work).isEmptyDirectory();
+        assertThat(workFolder).isEmptyDirectory();
     }
 
     @Test
@@ -59,9 +59,10 @@ class AbandonedSandboxIT {
         owner.destroyForcibly().waitFor();
 
         Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> !server.isAlive());
-        makeOld();
-        Sandbox.open(new SandboxFolders(work, work, work), message -> {}).close();
-        assertThat(work).isEmptyDirectory();
+        backdateSandboxFolders();
+        Sandbox.open(new SandboxFolders(workFolder, workFolder, workFolder), message -> {})
+                .close();
+        assertThat(workFolder).isEmptyDirectory();
     }
 
     private Process startOwner() throws IOException {
@@ -71,7 +72,7 @@ class AbandonedSandboxIT {
                         "-cp",
                         System.getProperty("java.class.path"),
                         Owner.class.getName(),
-                        work.toString()))
+                        workFolder.toString()))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
     }
@@ -81,8 +82,8 @@ class AbandonedSandboxIT {
         return ProcessHandle.of(Long.parseLong(output.readLine())).orElseThrow();
     }
 
-    private void makeOld() throws IOException {
-        try (Stream<Path> folders = Files.list(work)) {
+    private void backdateSandboxFolders() throws IOException {
+        try (Stream<Path> folders = Files.list(workFolder)) {
             for (Path folder : folders.toList()) {
                 Files.setLastModifiedTime(folder, FileTime.from(Instant.now().minus(Duration.ofHours(1))));
             }

@@ -41,11 +41,11 @@ class DocumentedGrantsTest {
     }
 
     private static boolean appliesTo(MatchResult grant, int version) {
-        return (grant.group(1) == null || version >= number(grant.group(1)))
-                && (grant.group(2) == null || version < number(grant.group(2)));
+        return (grant.group(1) == null || version >= versionNumber(grant.group(1)))
+                && (grant.group(2) == null || version < versionNumber(grant.group(2)));
     }
 
-    private static int number(String version) {
+    private static int versionNumber(String version) {
         return Stream.of(version.split("\\.")).mapToInt(Integer::parseInt).reduce(0, (sum, part) -> sum * 100 + part);
     }
 }

@@ -6,14 +6,14 @@ package io.quorate.sandbox;
  */
 public final class LosslessSemiSync {
 
-    private static final String[] MYSQL = {
+    private static final String[] MYSQL_OPTIONS = {
         "plugin-load-add=semisync_source.so",
         "plugin-load-add=semisync_replica.so",
         "loose-rpl_semi_sync_replica_enabled=ON",
         "loose-rpl_semi_sync_source_timeout=3600000"
     };
 
-    private static final String[] MARIADB = {
+    private static final String[] MARIADB_OPTIONS = {
         "rpl_semi_sync_slave_enabled=ON",
         "rpl_semi_sync_master_timeout=3600000",
         "rpl_semi_sync_master_wait_point=AFTER_SYNC"
@@ -30,20 +30,20 @@ public final class LosslessSemiSync {
 
     /** The start-up options for every server. */
     public static String[] options(ServerDistribution distribution) {
-        return (distribution.isMariaDb() ? MARIADB : MYSQL).clone();
+        return (distribution.isMariaDb() ? MARIADB_OPTIONS : MYSQL_OPTIONS).clone();
     }
 
     public static void setSourceEnabled(SandboxServer primary, boolean isEnabled) {
-        primary.execute("SET GLOBAL " + variable(primary) + " = " + (isEnabled ? 1 : 0));
+        primary.execute("SET GLOBAL " + sourceEnabledVariable(primary) + " = " + (isEnabled ? 1 : 0));
     }
 
     public static boolean isSourceEnabled(SandboxServer server) {
-        return server.queryOne("SELECT @@GLOBAL." + variable(server))
+        return server.queryOne("SELECT @@GLOBAL." + sourceEnabledVariable(server))
                 .orElseThrow()
                 .equals("1");
     }
 
-    private static String variable(SandboxServer server) {
+    private static String sourceEnabledVariable(SandboxServer server) {
         return "rpl_semi_sync_" + (server.distribution().isMariaDb() ? "master" : "source") + "_enabled";
     }
 }

@@ -17,16 +17,17 @@ public final class ReusedTopologies {
     /** Idle servers cost memory. */
     private static final int MAX_IDLE = 3;
 
-    private final Deque<Idle> idle = new ArrayDeque<>();
+    private final Deque<PooledTopology> pooledTopology = new ArrayDeque<>();
 
-    private record Idle(Blueprint blueprint, SandboxTopology servers, Fingerprints initialSettings) {}
+    private record PooledTopology(
+            Blueprint blueprint, SandboxTopology servers, GlobalVariableChecksums initialSettings) {}
 
     /** Closing the lease returns its servers to the pool. */
     public final class Lease implements AutoCloseable {
 
-        private final Idle leased;
+        private final PooledTopology leased;
 
-        private Lease(Idle leased) {
+        private Lease(PooledTopology leased) {
             this.leased = leased;
         }
 
@@ -43,13 +44,13 @@ public final class ReusedTopologies {
     /** Returns empty servers that replicate as described, reusing a matching idle topology if there is one. */
     public Lease lease(TopologyBuilder builder) {
         Blueprint blueprint = builder.blueprint();
-        for (Optional<Idle> found = take(blueprint); found.isPresent(); found = take(blueprint)) {
-            SandboxTopology servers = found.get().servers();
+        for (Optional<PooledTopology> candidate = take(blueprint); candidate.isPresent(); candidate = take(blueprint)) {
+            SandboxTopology servers = candidate.get().servers();
             try {
                 servers.servers().forEach(ServerReset::reset);
-                if (found.get().initialSettings().matches(servers)) {
+                if (candidate.get().initialSettings().matches(servers)) {
                     builder.reconnect(servers);
-                    return new Lease(found.get());
+                    return new Lease(candidate.get());
                 }
             } catch (SandboxException resetFailed) {
                 System.out.println("[sandbox] discarding servers that cannot be reset: " + resetFailed.getMessage());
@@ -57,24 +58,24 @@ public final class ReusedTopologies {
             servers.close();
         }
         SandboxTopology servers = builder.start();
-        return new Lease(new Idle(blueprint, servers, Fingerprints.of(servers)));
+        return new Lease(new PooledTopology(blueprint, servers, GlobalVariableChecksums.of(servers)));
     }
 
-    private synchronized Optional<Idle> take(Blueprint blueprint) {
-        for (Iterator<Idle> all = idle.iterator(); all.hasNext(); ) {
-            Idle next = all.next();
-            if (next.blueprint().equals(blueprint)) {
-                all.remove();
-                return Optional.of(next);
+    private synchronized Optional<PooledTopology> take(Blueprint blueprint) {
+        for (Iterator<PooledTopology> iterator = pooledTopology.iterator(); iterator.hasNext(); ) {
+            PooledTopology pooled = iterator.next();
+            if (pooled.blueprint().equals(blueprint)) {
+                iterator.remove();
+                return Optional.of(pooled);
             }
         }
         return Optional.empty();
     }
 
-    private synchronized void release(Idle returned) {
-        idle.addFirst(returned);
-        while (idle.size() > MAX_IDLE) {
-            idle.removeLast().servers().close();
+    private synchronized void release(PooledTopology returned) {
+        pooledTopology.addFirst(returned);
+        while (pooledTopology.size() > MAX_IDLE) {
+            pooledTopology.removeLast().servers().close();
         }
     }
 }

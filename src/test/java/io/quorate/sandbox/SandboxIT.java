@@ -36,7 +36,7 @@ class SandboxIT {
             primary.execute("CREATE DATABASE shop", "CREATE TABLE shop.orders (id INT PRIMARY KEY)");
             primary.execute("INSERT INTO shop.orders VALUES (1)");
             topology.awaitCaughtUp(TIMEOUT);
-            assertThat(orders(replica)).contains("1");
+            assertThat(countOrders(replica)).contains("1");
             assertThat(replica.queryOne("SELECT @@read_only")).contains("1");
 
             primary.kill();
@@ -46,21 +46,21 @@ class SandboxIT {
             primary.execute("INSERT INTO shop.orders VALUES (2)");
             SandboxTopology.awaitReplicating(replica, TIMEOUT);
             topology.awaitCaughtUp(TIMEOUT);
-            assertThat(orders(replica)).contains("2");
+            assertThat(countOrders(replica)).contains("2");
 
             replica.pause();
             primary.execute("INSERT INTO shop.orders VALUES (3)");
             assertThat(replica.isRunning()).isTrue();
             replica.resume();
             topology.awaitCaughtUp(TIMEOUT);
-            assertThat(orders(replica)).contains("3");
+            assertThat(countOrders(replica)).contains("3");
 
             replica.replication().stop();
             assertThat(replica.replication().isRunning()).isFalse();
             assertThat(replica.replication().source()).contains(primary.key());
             replica.restart();
             SandboxTopology.awaitReplicating(replica, TIMEOUT);
-            assertThat(orders(replica)).contains("3");
+            assertThat(countOrders(replica)).contains("3");
         }
     }
 
@@ -68,7 +68,7 @@ class SandboxIT {
         return server.queryOne(server.distribution().isMariaDb() ? "SELECT @@server_id" : "SELECT @@server_uuid");
     }
 
-    private static Optional<String> orders(SandboxServer server) {
+    private static Optional<String> countOrders(SandboxServer server) {
         return server.queryOne("SELECT COUNT(*) FROM shop.orders");
     }
 
@@ -123,11 +123,12 @@ class SandboxIT {
             topology.primary().execute("CREATE DATABASE shop");
             SandboxTopology.awaitCaughtUp(topology.server("lowest"), topology.primary(), TIMEOUT);
 
-            String shops = "SELECT COUNT(*) FROM information_schema.schemata WHERE schema_name = 'shop'";
+            String schemaCountQuery = "SELECT COUNT(*) FROM information_schema.schemata WHERE schema_name = 'shop'";
             await("the last replica of the chain has the database")
                     .atMost(TIMEOUT)
-                    .until(() -> topology.server("lowest").queryOne(shops).equals(Optional.of("1")));
-            assertThat(topology.server("late").queryOne(shops)).contains("0");
+                    .until(() ->
+                            topology.server("lowest").queryOne(schemaCountQuery).equals(Optional.of("1")));
+            assertThat(topology.server("late").queryOne(schemaCountQuery)).contains("0");
         }
     }
 
@@ -140,41 +141,41 @@ class SandboxIT {
                 .start()) {
             SandboxServer primary = topology.primary();
             StallableLink link = primary.link().orElseThrow();
-            try (Connection before = connectAsMonitor(primary)) {
+            try (Connection openedBeforeStall = connectAsMonitor(primary)) {
                 link.stallAllBut(SandboxAccounts.REPLICATION);
                 primary.execute("CREATE DATABASE shop");
                 topology.awaitCaughtUp(TIMEOUT);
-                before.setNetworkTimeout(Runnable::run, 300);
-                assertThat(before.isValid(1)).isFalse();
+                openedBeforeStall.setNetworkTimeout(Runnable::run, 300);
+                assertThat(openedBeforeStall.isValid(1)).isFalse();
             }
             link.resume();
-            try (Connection after = connectAsMonitor(primary)) {
-                assertThat(after.isValid(5)).isTrue();
+            try (Connection openedAfterResume = connectAsMonitor(primary)) {
+                assertThat(openedAfterResume.isValid(5)).isTrue();
             }
         }
     }
 
     @Test
-    void leavesNoProcessAndNoFile(@TempDir Path work) {
+    void leavesNoProcessAndNoFile(@TempDir Path workFolder) {
         TestServers.sandbox(ServerDistribution.MARIADB_11_4);
         SandboxFolders standard = SandboxFolders.standard();
         ProcessHandle process;
         try (Sandbox sandbox =
-                Sandbox.open(new SandboxFolders(standard.archives(), standard.cache(), work), message -> {})) {
+                Sandbox.open(new SandboxFolders(standard.archives(), standard.cache(), workFolder), message -> {})) {
             process = ProcessHandle.of(
                             sandbox.start(ServerDistribution.MARIADB_11_4).pid())
                     .orElseThrow();
             assertThat(process.isAlive()).isTrue();
-            assertThat(work).isNotEmptyDirectory();
+            assertThat(workFolder).isNotEmptyDirectory();
         }
         assertThat(process.isAlive()).isFalse();
-        assertThat(work).isEmptyDirectory();
+        assertThat(workFolder).isEmptyDirectory();
     }
 
     @Test
     void explainsWhyAVersionIsUnavailable(@TempDir Path empty) {
-        SandboxFolders nothing = new SandboxFolders(empty.resolve("none"), empty.resolve("cache"), empty);
-        try (Sandbox sandbox = Sandbox.open(nothing, message -> {})) {
+        SandboxFolders emptyFolders = new SandboxFolders(empty.resolve("none"), empty.resolve("cache"), empty);
+        try (Sandbox sandbox = Sandbox.open(emptyFolders, message -> {})) {
             assertThat(sandbox.whyUnavailable(ServerDistribution.MYSQL_8_0))
                     .hasValueSatisfying(reason -> assertThat(reason)
                             .contains("MySQL 8.0.31 is not available here")
@@ -188,8 +189,8 @@ class SandboxIT {
     @Test
     void aServerThatCannotStartShowsItsLog() {
         Sandbox sandbox = TestServers.sandbox(ServerDistribution.MARIADB_11_4);
-        ServerSpec wrong = ServerSpec.of(ServerDistribution.MARIADB_11_4).with("no-such-option=1");
-        assertThatThrownBy(() -> sandbox.start(wrong))
+        ServerSpec invalidSpec = ServerSpec.of(ServerDistribution.MARIADB_11_4).with("no-such-option=1");
+        assertThatThrownBy(() -> sandbox.start(invalidSpec))
                 .isInstanceOf(SandboxException.class)
                 .hasMessageContaining("no-such-option");
     }

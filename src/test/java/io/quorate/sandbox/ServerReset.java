@@ -35,7 +35,7 @@ final class ServerReset {
             for (String sql : column(statement, SEMI_SYNC_SOURCE_VARIABLES)) {
                 statement.execute("SET GLOBAL " + sql + " = 0");
             }
-            for (String sql : firstStatements(server)) {
+            for (String sql : statementsBeforeDrop(server)) {
                 statement.execute(sql);
             }
             for (String query : List.of(DROP_TEST_SCHEMAS, DROP_TEST_ACCOUNTS)) {
@@ -43,7 +43,7 @@ final class ServerReset {
                     statement.execute(sql);
                 }
             }
-            for (String sql : lastStatements(server)) {
+            for (String sql : statementsAfterDrop(server)) {
                 statement.execute(sql);
             }
         } catch (SQLException e) {
@@ -51,36 +51,36 @@ final class ServerReset {
         }
     }
 
-    private static List<String> firstStatements(SandboxServer server) {
+    private static List<String> statementsBeforeDrop(SandboxServer server) {
         ReplicationSql replication = new ReplicationSql(server.installation());
-        List<String> all = new ArrayList<>(List.of(replication.stop(), replication.reset()));
+        List<String> statements = new ArrayList<>(List.of(replication.stop(), replication.reset()));
         if (!server.distribution().isMariaDb()) {
-            all.add("SET GLOBAL super_read_only = 0");
+            statements.add("SET GLOBAL super_read_only = 0");
         }
-        all.addAll(List.of("SET GLOBAL read_only = 0", "SET SESSION sql_log_bin = 0"));
-        all.add(
+        statements.addAll(List.of("SET GLOBAL read_only = 0", "SET SESSION sql_log_bin = 0"));
+        statements.add(
                 server.installation().isOracle() && server.version() >= 80_023
                         ? "TRUNCATE performance_schema.host_cache"
                         : "FLUSH HOSTS");
-        return all;
+        return statements;
     }
 
-    private static List<String> lastStatements(SandboxServer server) {
-        List<String> all = new ArrayList<>();
-        all.add(
+    private static List<String> statementsAfterDrop(SandboxServer server) {
+        List<String> statements = new ArrayList<>();
+        statements.add(
                 server.installation().isOracle() && server.version() >= 80_400
                         ? "RESET BINARY LOGS AND GTIDS"
                         : "RESET MASTER");
         if (server.distribution().isMariaDb()) {
-            all.add("SET GLOBAL gtid_slave_pos = ''");
+            statements.add("SET GLOBAL gtid_slave_pos = ''");
         }
         if (isReadOnly(server.spec())) {
-            all.add("SET GLOBAL read_only = 1");
+            statements.add("SET GLOBAL read_only = 1");
             if (!server.distribution().isMariaDb()) {
-                all.add("SET GLOBAL super_read_only = 1");
+                statements.add("SET GLOBAL super_read_only = 1");
             }
         }
-        return all;
+        return statements;
     }
 
     /** The last occurrence of the option wins, as on a command line. */
@@ -93,12 +93,12 @@ final class ServerReset {
     }
 
     private static List<String> column(Statement statement, String query) throws SQLException {
-        List<String> all = new ArrayList<>();
+        List<String> values = new ArrayList<>();
         try (ResultSet rows = statement.executeQuery(query)) {
             while (rows.next()) {
-                all.add(rows.getString(1));
+                values.add(rows.getString(1));
             }
         }
-        return all;
+        return values;
     }
 }

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 
 class StallableLinkTest {
 
-    private static final int LONG_MILLIS = 5000;
-    private static final int SHORT_MILLIS = 150;
+    private static final int READ_TIMEOUT_MILLIS = 5000;
+    private static final int EXPECTED_TIMEOUT_MILLIS = 150;
 
     private ServerSocket target;
     private StallableLink link;
@@ -36,7 +36,7 @@ class StallableLinkTest {
     }
 
     @Test
-    void carriesBytesBothWays() throws IOException {
+    void forwardsBytesInBothDirections() throws IOException {
         try (Socket client = connect();
                 Socket server = target.accept()) {
             send(client, "question");
@@ -52,11 +52,11 @@ class StallableLinkTest {
                 Socket server = target.accept()) {
             link.stall();
             send(client, "question");
-            server.setSoTimeout(SHORT_MILLIS);
+            server.setSoTimeout(EXPECTED_TIMEOUT_MILLIS);
             assertThatThrownBy(() -> server.getInputStream().read()).isInstanceOf(SocketTimeoutException.class);
 
             link.resume();
-            server.setSoTimeout(LONG_MILLIS);
+            server.setSoTimeout(READ_TIMEOUT_MILLIS);
             assertThat(receive(server, 8)).isEqualTo("question");
         }
     }
@@ -72,7 +72,7 @@ class StallableLinkTest {
             send(replica, login("repl"));
 
             assertThat(receive(otherServer, login("repl").length())).isEqualTo(login("repl"));
-            server.setSoTimeout(SHORT_MILLIS);
+            server.setSoTimeout(EXPECTED_TIMEOUT_MILLIS);
             assertThatThrownBy(() -> server.getInputStream().read()).isInstanceOf(SocketTimeoutException.class);
         }
     }
@@ -84,7 +84,7 @@ class StallableLinkTest {
             link.stallAllBut("repl");
             send(quorate, login("quorate"));
 
-            server.setSoTimeout(SHORT_MILLIS);
+            server.setSoTimeout(EXPECTED_TIMEOUT_MILLIS);
             assertThatThrownBy(() -> server.getInputStream().read()).isInstanceOf(SocketTimeoutException.class);
         }
     }
@@ -104,9 +104,9 @@ class StallableLinkTest {
             assertThat(replica.getInputStream().read()).isEqualTo(-1);
             send(quorate, "question");
             assertThat(receive(otherServer, 8)).isEqualTo("question");
-            try (Socket again = connect()) {
-                send(again, login("repl"));
-                assertThat(again.getInputStream().read()).isEqualTo(-1);
+            try (Socket newConnection = connect()) {
+                send(newConnection, login("repl"));
+                assertThat(newConnection.getInputStream().read()).isEqualTo(-1);
             }
         }
     }
@@ -129,21 +129,21 @@ class StallableLinkTest {
     }
 
     @Test
-    void deliversLaterWhenSlow() throws IOException {
+    void delaysDataWhenSlowed() throws IOException {
         try (Socket client = connect();
                 Socket server = target.accept()) {
             link.slowBy(Duration.ofMillis(120));
-            long before = System.nanoTime();
+            long startNanos = System.nanoTime();
             send(client, "question");
             assertThat(receive(server, 8)).isEqualTo("question");
-            assertThat(Duration.ofNanos(System.nanoTime() - before)).isGreaterThanOrEqualTo(Duration.ofMillis(120));
+            assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThanOrEqualTo(Duration.ofMillis(120));
         }
     }
 
     @Test
     void latencyDelaysBothDirectionsAndDeliversDataSentBeforeClose() throws IOException {
         try (Socket client = connect()) {
-            long before = System.nanoTime();
+            long startNanos = System.nanoTime();
             try (Socket server = target.accept()) {
                 link.setRoundTrip(Duration.ofMillis(200));
                 send(client, "question");
@@ -152,7 +152,7 @@ class StallableLinkTest {
                 send(server, "wer");
             }
             assertThat(receive(client, 7)).isEqualTo("answer");
-            assertThat(Duration.ofNanos(System.nanoTime() - before)).isGreaterThanOrEqualTo(Duration.ofMillis(200));
+            assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThanOrEqualTo(Duration.ofMillis(200));
         }
     }
 
@@ -167,7 +167,7 @@ class StallableLinkTest {
 
     private Socket connect() throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), link.port());
-        socket.setSoTimeout(LONG_MILLIS);
+        socket.setSoTimeout(READ_TIMEOUT_MILLIS);
         return socket;
     }
 
@@ -180,7 +180,7 @@ class StallableLinkTest {
     }
 
     private static String receive(Socket socket, int length) throws IOException {
-        socket.setSoTimeout(LONG_MILLIS);
+        socket.setSoTimeout(READ_TIMEOUT_MILLIS);
         return new String(socket.getInputStream().readNBytes(length), StandardCharsets.UTF_8);
     }
 }

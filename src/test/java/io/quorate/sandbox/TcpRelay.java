@@ -14,7 +14,7 @@ public final class TcpRelay implements AutoCloseable {
 
     private final ServerSocket listener = new ServerSocket();
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
-    private final Set<Socket> lost = ConcurrentHashMap.newKeySet();
+    private final Set<Socket> blackholed = ConcurrentHashMap.newKeySet();
 
     public TcpRelay(String address, int port, int targetPort) throws IOException {
         listener.setReuseAddress(true);
@@ -44,22 +44,22 @@ public final class TcpRelay implements AutoCloseable {
             to.setTcpNoDelay(true);
             byte[] buffer = new byte[16_384];
             for (int count = from.getInputStream().read(buffer);
-                    count > 0 && !lost.contains(from);
+                    count > 0 && !blackholed.contains(from);
                     count = from.getInputStream().read(buffer)) {
                 to.getOutputStream().write(buffer, 0, count);
             }
         } catch (IOException ended) {
             // Handled like a normal end of stream.
         }
-        if (!lost.contains(from)) {
+        if (!blackholed.contains(from)) {
             close(from);
             close(to);
         }
     }
 
     /** Silently drops all further traffic on the open connections, including their close. New connections work. */
-    public void loseOpenConnections() {
-        lost.addAll(sockets);
+    public void blackholeOpenConnections() {
+        blackholed.addAll(sockets);
     }
 
     public void closeOpenConnections() {

@@ -60,8 +60,9 @@ public record TopologyCheck(List<Entry> entries) {
         ReplicationSql sql = new ReplicationSql(server.installation());
         try (Connection connection = server.connect();
                 Statement statement = connection.createStatement()) {
-            boolean isReadOnly = !first(statement, "SELECT @@read_only").equals("0");
-            GtidSet executed = GtidSet.parse(first(statement, sql.position()));
+            boolean isReadOnly =
+                    !queryFirstValue(statement, "SELECT @@read_only").equals("0");
+            GtidSet executed = GtidSet.parse(queryFirstValue(statement, sql.position()));
             try (ResultSet status = statement.executeQuery(sql.status())) {
                 if (!status.next()) {
                     return new Entry(server, isReadOnly, Optional.empty(), false, "", executed, executed);
@@ -85,7 +86,7 @@ public record TopologyCheck(List<Entry> entries) {
         }
     }
 
-    private static String first(Statement statement, String query) throws SQLException {
+    private static String queryFirstValue(Statement statement, String query) throws SQLException {
         try (ResultSet row = statement.executeQuery(query)) {
             return row.next() ? Objects.requireNonNullElse(row.getString(1), "") : "";
         }
@@ -119,28 +120,29 @@ public record TopologyCheck(List<Entry> entries) {
         Optional<Entry> primary =
                 primary().flatMap(server -> entryOf(server.key())).filter(entry -> !entry.isReplicating());
         if (primary.isEmpty()) {
-            return List.of("expected one writable server that does not replicate; writable: " + writable() + "; servers: " + describe());
+            return List.of("expected one writable server that does not replicate; writable: " + writable()
+                    + "; servers: " + describe());
         }
-        List<String> all = new ArrayList<>();
+        List<String> problems = new ArrayList<>();
         for (Entry entry : entries) {
             if (!entry.equals(primary.get())) {
                 if (!entry.isReplicating() || !isBelow(entry, primary.get())) {
-                    all.add(describe(entry) + " and is not below "
+                    problems.add(describe(entry) + " and is not below "
                             + primary.get().server());
                 }
                 GtidSet extra =
                         entry.executed().subtract(primary.get().executed()).subtract(errant);
-                if (!extra.isEmpty() && !isNewer(extra, primary.get())) {
-                    all.add(entry.server() + " has transactions that "
+                if (!extra.isEmpty() && !wasWrittenAfterRead(extra, primary.get())) {
+                    problems.add(entry.server() + " has transactions that "
                             + primary.get().server() + " lacks: " + extra.toLine());
                 }
             }
         }
-        return all;
+        return problems;
     }
 
     /** Whether the primary wrote these transactions after its state was read, and before the replica's was. */
-    private static boolean isNewer(GtidSet extra, Entry primary) {
+    private static boolean wasWrittenAfterRead(GtidSet extra, Entry primary) {
         return GtidSet.parse(primary.server().replication().position()).contains(extra);
     }
 

@@ -29,8 +29,9 @@ public final class UnusualGlobals {
 
     /** Sessions that are already open keep their settings. */
     public static void apply(SandboxServer server) {
-        server.execute(
-                assignments(server).stream().map(set -> "SET GLOBAL " + set).toArray(String[]::new));
+        server.execute(assignments(server).stream()
+                .map(assignment -> "SET GLOBAL " + assignment)
+                .toArray(String[]::new));
     }
 
     /**
@@ -44,28 +45,28 @@ public final class UnusualGlobals {
 
     public static void undo(SandboxServer server) {
         server.execute(assignments(server).stream()
-                .map(set -> "SET GLOBAL " + set.substring(0, set.indexOf('=')) + "= DEFAULT")
+                .map(assignment -> "SET GLOBAL " + assignment.substring(0, assignment.indexOf('=')) + "= DEFAULT")
                 .toArray(String[]::new));
     }
 
     private static List<String> assignments(SandboxServer server) {
-        List<String> all = new ArrayList<>(COMMON);
+        List<String> assignments = new ArrayList<>(COMMON);
         String modes = "ANSI,NO_BACKSLASH_ESCAPES,PAD_CHAR_TO_FULL_LENGTH,HIGH_NOT_PRECEDENCE,ONLY_FULL_GROUP_BY";
         if (server.distribution().isMariaDb()) {
-            all.addAll(List.of(
+            assignments.addAll(List.of(
                     "sql_mode = '" + modes + ",ORACLE,EMPTY_STRING_IS_NULL'",
                     "max_statement_time = 0.5",
                     "idle_transaction_timeout = 1",
                     "tx_isolation = 'SERIALIZABLE'"));
         } else {
-            all.addAll(List.of(
+            assignments.addAll(List.of(
                     "sql_mode = '" + modes + "'",
                     "max_execution_time = 500",
                     "transaction_isolation = 'SERIALIZABLE'"));
             if (server.version() >= 80_013) {
-                all.add("sql_require_primary_key = 1");
+                assignments.add("sql_require_primary_key = 1");
             }
         }
-        return all;
+        return assignments;
     }
 }

@@ -8,11 +8,11 @@ import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
 import io.quorate.settings.RecoveryKeys;
-import io.quorate.sim.server.Fate;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.Statement.Kind;
+import io.quorate.sim.server.StatementOutcome;
 import io.quorate.statemachine.Change;
 import io.quorate.statemachine.MetadataChange;
 import io.quorate.statemachine.RecoveryChange;
@@ -96,7 +96,7 @@ class CompoundFaultTest {
             sim.addReplica("db4", "db2");
             sim.start();
             sim.setPromotionRule("db2", PromotionRule.PREFER);
-            sim.faults().onStatement(on("db2", Kind.RESET_REPLICATION), Fate.LOSE_REPLY);
+            sim.faults().onStatement(on("db2", Kind.RESET_REPLICATION), StatementOutcome.LOSE_REPLY);
 
             sim.faults().kill("db1");
 
@@ -108,7 +108,7 @@ class CompoundFaultTest {
     }
 
     @Test
-    void aSuccessorThatDiesAtOnceStartsNoSecondFailoverBesideTheFirst() {
+    void noSecondFailoverStartsIfTheSuccessorDiesDuringTheFirst() {
         Simulation.run(sim -> {
             sim.addCluster("db1", "db2", "db3");
             sim.addReplica("db4", "db2");
@@ -128,7 +128,7 @@ class CompoundFaultTest {
     }
 
     @Test
-    void aDeposedLeaderBeginsNoForcedReconnect() {
+    void aDeposedLeaderDoesNotStartAForcedReconnect() {
         Simulation.run(sim -> {
             startCluster(sim, "db1", "db2", "db3");
             sim.raft().listen(new SimRaft.Listener() {
@@ -175,7 +175,7 @@ class CompoundFaultTest {
     }
 
     @Test
-    void aReplicaThatAnInterruptedReconnectStoppedFollowsTheSuccessor() {
+    void repointsAndStartsAReplicaLeftStoppedByAnInterruptedReconnect() {
         Simulation.run(sim -> {
             startCluster(sim, "db1", "db2", "db3");
             sim.setPromotionRule("db2", PromotionRule.PREFER);
@@ -183,7 +183,7 @@ class CompoundFaultTest {
                 sim.faults().end("db1");
                 sim.faults().kill("db1");
             });
-            sim.faults().onStatement(on("db3", Kind.START_REPLICATION), Fate.FAIL);
+            sim.faults().onStatement(on("db3", Kind.START_REPLICATION), StatementOutcome.FAIL);
 
             sim.faults().begin("db1", Faults.Outage.HANG);
 
@@ -194,7 +194,7 @@ class CompoundFaultTest {
     }
 
     @Test
-    void aPendingReplicaThatAnInterruptedReconnectStoppedIsStarted() {
+    void startsAPendingReplicaLeftStoppedByAnInterruptedReconnect() {
         Simulation.run(sim -> {
             startCluster(sim, "db1", "db2", "db3");
             sim.faults()
@@ -202,7 +202,7 @@ class CompoundFaultTest {
                             on("db3", Kind.STOP_REPLICATION),
                             () -> sim.faults().begin("db3", Faults.Outage.CUT_FROM_NODES));
             // Delays the diagnosis until db3 counts as unreachable.
-            sim.faults().onStatement(on("db2", Kind.STOP_REPLICATION), Fate.FAIL);
+            sim.faults().onStatement(on("db2", Kind.STOP_REPLICATION), StatementOutcome.FAIL);
             sim.faults().begin("db1", Faults.Outage.POWER_OFF);
             assertThat(sim.awaitRecovery().successor()).contains(sim.key("db2"));
             sim.sleep(Duration.ofSeconds(20));
@@ -242,7 +242,7 @@ class CompoundFaultTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aFailoverIsUnsuccessfulIfTheLastCommitsSurviveOnlyBelowAFailedCandidate(boolean restarts) {
+    void aFailoverIsUnsuccessfulIfOnlyAFailedCandidatesReplicaHasTheLastCommits(boolean restarts) {
         Simulation.run(sim -> {
             sim.addCluster("db1", "db2", "db3");
             sim.addReplica("db4", "db2");
@@ -267,7 +267,7 @@ class CompoundFaultTest {
     }
 
     @Test
-    void aPendingReplicaIsNotRepointedWithWhatItHasJustReceivedFromTheOldPrimary() {
+    void aPendingReplicaIsNotRepointedIfItJustReceivedEventsFromTheOldPrimary() {
         Simulation.run(sim -> {
             startCluster(sim, "db1", "db2", "db3");
             sim.faults().begin("db3", Faults.Outage.CUT_FROM_NODES);
@@ -295,14 +295,14 @@ class CompoundFaultTest {
     }
 
     @Test
-    void aResumedFailoverReportsACandidateThatItsPredecessorHadReset() {
+    void aResumedFailoverReportsACandidateResetByThePreviousLeader() {
         Simulation.run(sim -> {
             sim.configure(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
             sim.addCluster("db1", "db2", "db3");
             sim.addReplica("db4", "db2");
             sim.start();
             sim.setPromotionRule("db2", PromotionRule.PREFER);
-            sim.faults().onStatement(on("db2", Kind.RESET_REPLICATION), Fate.LOSE_REPLY);
+            sim.faults().onStatement(on("db2", Kind.RESET_REPLICATION), StatementOutcome.LOSE_REPLY);
             sim.faults()
                     .beforeStatement(
                             on("db3", Kind.MAKE_WRITABLE), () -> sim.faults().crashLeader(SECOND));
@@ -318,7 +318,7 @@ class CompoundFaultTest {
     }
 
     @Test
-    void aResumedFailoverReportsTheReplicasThatStayStoppedBelowAnUnreachableSuccessor() {
+    void aResumedFailoverReportsStoppedReplicasIfTheSuccessorIsUnreachable() {
         Simulation.run(sim -> {
             startCluster(sim, "db1", "db2", "db3");
             sim.faults().beforeStatement(on("db3", Kind.START_REPLICATION), () -> {
@@ -358,7 +358,7 @@ class CompoundFaultTest {
 
     @ParameterizedTest
     @EnumSource(Flavor.class)
-    void anUnpublishedTargetThatTookWritesStaysThePrimaryAfterItsRestart(Flavor flavor) {
+    void aTargetWithWritesStaysPrimaryIfItRestartsBeforeItIsPublished(Flavor flavor) {
         Simulation.run(sim -> {
             sim.setFlavor(flavor);
             startCluster(sim, "db1", "db2");
@@ -391,13 +391,13 @@ class CompoundFaultTest {
     }
 
     /** Crashes the leader after each of the first {@code times} commits of a change of this type. */
-    private static void crashLeaderAfter(Simulation sim, Class<? extends Change> kind, int times) {
+    private static void crashLeaderAfter(Simulation sim, Class<? extends Change> changeType, int times) {
         sim.raft().listen(new SimRaft.Listener() {
-            private int left = times;
+            private int remainingCrashes = times;
 
             @Override
             public void committed(String node, Change change, Transition transition) {
-                if (kind.isInstance(change) && left-- > 0) {
+                if (changeType.isInstance(change) && remainingCrashes-- > 0) {
                     sim.faults().crashLeader(SECOND);
                 }
             }

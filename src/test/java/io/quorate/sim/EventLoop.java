@@ -64,7 +64,7 @@ public final class EventLoop implements AutoCloseable {
         private final SimTasks owner;
         private final Runnable action;
         private final Task task;
-        private long at;
+        private long dueAtNanos;
         private long sequence;
         private boolean isCancelled;
 
@@ -80,7 +80,9 @@ public final class EventLoop implements AutoCloseable {
 
         @Override
         public int compareTo(Event other) {
-            return at != other.at ? Long.compare(at, other.at) : Long.compare(sequence, other.sequence);
+            return dueAtNanos != other.dueAtNanos
+                    ? Long.compare(dueAtNanos, other.dueAtNanos)
+                    : Long.compare(sequence, other.sequence);
         }
     }
 
@@ -89,9 +91,9 @@ public final class EventLoop implements AutoCloseable {
         final Runnable body;
         Thread thread;
         Event wakeUp;
-        long waits;
+        long waitGeneration;
         long blockedSince;
-        volatile boolean hasTurn;
+        volatile boolean hasControl;
 
         Task(SimTasks owner, Runnable body) {
             this.owner = owner;
@@ -142,7 +144,7 @@ public final class EventLoop implements AutoCloseable {
      * A number from {@code min} to below {@code max} that depends only on the seed, the time and the purpose. Unlike the
      * numbers of a shared generator, it does not depend on the order in which a hash set was iterated.
      */
-    long draw(int purpose, long min, long max) {
+    long randomLong(int purpose, long min, long max) {
         return min + Math.floorMod(mix(seedFor(purpose) + now), max - min);
     }
 
@@ -158,10 +160,10 @@ public final class EventLoop implements AutoCloseable {
     }
 
     /** Ends the simulation: the driver's sleep or wait throws the first violation. */
-    void fail(InvariantViolation found) {
+    void fail(InvariantViolation newViolation) {
         if (violation == null) {
-            violation = found;
-            trace.add("VIOLATION", found.getMessage());
+            violation = newViolation;
+            trace.add("VIOLATION", newViolation.getMessage());
         }
     }
 
@@ -182,7 +184,7 @@ public final class EventLoop implements AutoCloseable {
     }
 
     private Event enqueue(Event event, long delay) {
-        event.at = now + Math.min(NEVER, Math.max(0, delay));
+        event.dueAtNanos = now + Math.min(NEVER, Math.max(0, delay));
         event.sequence = sequence++;
         events.add(event);
         return event;
@@ -197,18 +199,18 @@ public final class EventLoop implements AutoCloseable {
             throw new IllegalStateException("a mailbox, timer or log callback of " + inlineOwner + " blocked");
         }
         Task self = running;
-        long wait = ++self.waits;
+        long generation = ++self.waitGeneration;
         self.blockedSince = now;
         self.wakeUp = limit < NEVER ? enqueue(new Event(self.owner, null, self), limit) : null;
         if (stage != null) {
             stage.whenComplete((result, failure) -> {
-                if (self.waits == wait) {
+                if (self.waitGeneration == generation) {
                     wake(self, self.owner.jitter());
                 }
             });
         }
         switchTo(advance(), self);
-        self.waits++;
+        self.waitGeneration++;
         if (self == driver) {
             throwIfFailed();
         } else if (self.owner.isCrashed()) {
@@ -227,7 +229,7 @@ public final class EventLoop implements AutoCloseable {
     void unwind(SimTasks crashed) {
         for (Task task : started) {
             if (task.owner == crashed && (task != running || inlineOwner != null)) {
-                task.waits++;
+                task.waitGeneration++;
                 wake(task, 0);
             }
         }
@@ -245,12 +247,12 @@ public final class EventLoop implements AutoCloseable {
             if (event.isCancelled || (event.owner.isCrashed() && !isUnwinding)) {
                 continue;
             }
-            if (event.at / SECOND != now / SECOND) {
+            if (event.dueAtNanos / SECOND != now / SECOND) {
                 eventsThisSecond = 0;
             } else if (++eventsThisSecond > MAX_EVENTS_PER_SECOND) {
                 fail(new InvariantViolation(Invariant.NO_DEADLOCK, event.owner + " is in a busy loop"));
             }
-            now = event.at;
+            now = event.dueAtNanos;
             progress = sequence;
             if (event.owner.isPaused()) {
                 enqueue(event, event.owner.pausedUntil() - now);
@@ -268,8 +270,8 @@ public final class EventLoop implements AutoCloseable {
     private void runGuarded(SimTasks owner, Runnable action) {
         try {
             action.run();
-        } catch (InvariantViolation found) {
-            fail(found);
+        } catch (InvariantViolation newViolation) {
+            fail(newViolation);
         } catch (Throwable thrown) {
             if (!owner.isCrashed()) {
                 fail(new InvariantViolation(Invariant.NO_EXCEPTION, owner + " threw " + thrown, thrown));
@@ -281,46 +283,46 @@ public final class EventLoop implements AutoCloseable {
 
     private void switchTo(Task next, Task self) {
         if (next != self) {
-            handOver(next);
-            awaitTurn(self);
+            transferControl(next);
+            awaitControl(self);
         }
     }
 
-    private void handOver(Task next) {
+    private void transferControl(Task next) {
         running = next;
         if (next.thread == null) {
             Carrier idle = IDLE_CARRIERS.poll();
-            (idle == null ? Carrier.started() : idle).give(() -> carry(next));
+            (idle == null ? Carrier.startNew() : idle).assign(() -> runTasks(next));
         } else {
-            next.hasTurn = true;
+            next.hasControl = true;
             LockSupport.unpark(next.thread);
         }
     }
 
-    private void awaitTurn(Task self) {
-        long seen = progress;
+    private void awaitControl(Task self) {
+        long lastProgress = progress;
         long since = System.nanoTime();
-        while (!self.hasTurn) {
+        while (!self.hasControl) {
             if (self != driver) {
                 LockSupport.park();
                 continue;
             }
             LockSupport.parkNanos(HUNG_AFTER.toNanos());
-            if (progress != seen) {
-                seen = progress;
+            if (progress != lastProgress) {
+                lastProgress = progress;
                 since = System.nanoTime();
-            } else if (!self.hasTurn && System.nanoTime() - since >= HUNG_AFTER.toNanos()) {
+            } else if (!self.hasControl && System.nanoTime() - since >= HUNG_AFTER.toNanos()) {
                 fail(new InvariantViolation(
                         Invariant.NO_DEADLOCK, "a thread blocked outside the simulation\n" + stack(running)));
                 started.clear();
                 return;
             }
         }
-        self.hasTurn = false;
+        self.hasControl = false;
     }
 
     /** Runs new tasks on this thread until the next task already has a thread. */
-    private void carry(Task first) {
+    private void runTasks(Task first) {
         CURRENT.set(this);
         Task task = first;
         while (task.thread == null) {
@@ -332,11 +334,11 @@ public final class EventLoop implements AutoCloseable {
             task = isClosing ? driver : advance();
         }
         CURRENT.remove();
-        handOver(task);
+        transferControl(task);
     }
 
     /** The stack of each task that has been waiting without a timeout since the given time or earlier. */
-    List<String> waitingSince(long time) {
+    List<String> stacksOfTasksWaitingSince(long time) {
         return started.stream()
                 .filter(task -> task.wakeUp == null && task.blockedSince <= time)
                 .map(EventLoop::stack)
@@ -366,7 +368,7 @@ public final class EventLoop implements AutoCloseable {
     private static final class Carrier extends Thread {
         private volatile Runnable work;
 
-        static Carrier started() {
+        static Carrier startNew() {
             Carrier carrier = new Carrier();
             carrier.setName("simulated-task");
             carrier.setDaemon(true);
@@ -374,7 +376,7 @@ public final class EventLoop implements AutoCloseable {
             return carrier;
         }
 
-        void give(Runnable next) {
+        void assign(Runnable next) {
             work = next;
             LockSupport.unpark(this);
         }

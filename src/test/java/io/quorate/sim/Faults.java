@@ -2,9 +2,9 @@ package io.quorate.sim;
 
 import io.quorate.model.RecoveryKind;
 import io.quorate.mysql.ReplicationThreads;
-import io.quorate.sim.server.Fate;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
+import io.quorate.sim.server.StatementOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,7 +35,7 @@ public final class Faults {
         CUT_FROM_LEADER;
 
         /** Whether the server is also unreachable for its replicas. */
-        boolean isReal() {
+        boolean affectsReplicas() {
             return this != CUT_FROM_NODES && this != CUT_FROM_LEADER;
         }
 
@@ -45,7 +45,7 @@ public final class Faults {
     }
 
     /** One outage of one server, in nanoseconds of simulated time. */
-    static final class Period {
+    static final class OutagePeriod {
         final SimServer server;
         final Outage outage;
         final long from;
@@ -53,7 +53,7 @@ public final class Faults {
         long until = ONGOING;
         boolean hasLostData;
 
-        Period(SimServer server, Outage outage, long from) {
+        OutagePeriod(SimServer server, Outage outage, long from) {
             this.server = server;
             this.outage = outage;
             this.from = from;
@@ -64,25 +64,25 @@ public final class Faults {
         }
     }
 
-    private record Trigger(long step, Runnable fault) {}
+    private record StepTrigger(long step, Runnable fault) {}
 
-    private record StatementTrigger(Predicate<Statement> condition, Fate fate, Runnable fault) {}
+    private record StatementTrigger(Predicate<Statement> condition, StatementOutcome outcome, Runnable fault) {}
 
     private final Simulation simulation;
     private final EventLoop loop;
-    private final List<Period> periods = new ArrayList<>();
+    private final List<OutagePeriod> periods = new ArrayList<>();
     private final Map<SimServer, Long> failedStatements = new HashMap<>();
-    private final List<Trigger> triggers = new ArrayList<>();
+    private final List<StepTrigger> stepTriggers = new ArrayList<>();
     private final List<StatementTrigger> statementTriggers = new ArrayList<>();
     private final Set<SimServer> restartedWritable = new HashSet<>();
     private final Set<SimServer> madeWritableLate = new HashSet<>();
     private final List<SimServer> slowAppliers = new ArrayList<>();
-    private final Set<SimServer> stopped = new HashSet<>();
+    private final Set<SimServer> stoppedReplicas = new HashSet<>();
     private final Set<Long> errantWrites = new HashSet<>();
     private final Set<SimServer> errantServers = new HashSet<>();
     private long steps;
-    private long nodesDisturbedUntil = -1;
-    private int nodeFaults;
+    private long lastNodeFaultEnd = -1;
+    private int nodeFaultCount;
     private long lastChange;
     private boolean hasLag;
     private boolean mayReuseGtids;
@@ -101,12 +101,12 @@ public final class Faults {
     /** Does nothing if the server already has an outage. */
     public void begin(String host, Outage outage) {
         SimServer server = simulation.server(host);
-        if (ongoing(server).isPresent()) {
+        if (ongoingOutage(server).isPresent()) {
             return;
         }
-        Period period = new Period(server, outage, loop.now());
+        OutagePeriod period = new OutagePeriod(server, outage, loop.now());
         periods.add(period);
-        note(outage + " " + host);
+        traceFault(outage + " " + host);
         switch (outage) {
             case KILL -> server.kill();
             case POWER_OFF -> server.powerOff();
@@ -135,13 +135,13 @@ public final class Faults {
      */
     public void restart(String host, boolean isWritable, int lostTransactions) {
         SimServer server = simulation.server(host);
-        Period period = ongoing(server).orElse(null);
+        OutagePeriod period = ongoingOutage(server).orElse(null);
         if (period == null) {
             return;
         }
         period.until = loop.now();
         if (period.outage.needsRestart()) {
-            note("start " + host + (isWritable ? " writable" : " read-only")
+            traceFault("start " + host + (isWritable ? " writable" : " read-only")
                     + (lostTransactions > 0 ? " without its last " + lostTransactions + " transactions" : ""));
             if (lostTransactions > 0) {
                 period.hasLostData = true;
@@ -155,7 +155,7 @@ public final class Faults {
             server.start(isWritable);
             return;
         }
-        note("end " + period.outage + " " + host);
+        traceFault("end " + period.outage + " " + host);
         if (period.outage == Outage.HANG) {
             server.resume();
         }
@@ -170,7 +170,7 @@ public final class Faults {
         SimServer replica = simulation.server(host);
         replica.source().map(simulation.network()::server).ifPresent(source -> {
             hasLag = true;
-            note(host + " receives nothing from " + source.name() + " for " + length);
+            traceFault(host + " receives nothing from " + source.name() + " for " + length);
             simulation.network().cut(host, source.name());
             loop.world().after(length, () -> {
                 if (!isIsolated(replica) && !isIsolated(source)) {
@@ -183,33 +183,33 @@ public final class Faults {
     /** Makes the replica's SQL thread take the given time for each transaction. */
     public void slowApplier(String host, Duration perTransaction) {
         hasLag = true;
-        note(host + " applies one transaction in " + perTransaction);
+        traceFault(host + " applies one transaction in " + perTransaction);
         slowAppliers.add(simulation.server(host));
         simulation.server(host).setApplyTime(perTransaction);
     }
 
     /** An operator stops the replica's threads. */
     public void stopReplica(String host) {
-        note("stop replication on " + host);
-        stopped.add(simulation.server(host));
+        traceFault("stop replication on " + host);
+        stoppedReplicas.add(simulation.server(host));
         simulation.server(host).stopReplication(ReplicationThreads.BOTH);
     }
 
     /** An administrator writes on a replica. */
     public void writeErrant(String host) {
-        note("write an errant transaction on " + host);
+        traceFault("write an errant transaction on " + host);
         errantServers.add(simulation.server(host));
         errantWrites.add(simulation.server(host).commitErrant().id());
     }
 
     /** Sets whether the next matching statement runs, fails or is lost. */
-    public void onStatement(Predicate<Statement> condition, Fate fate) {
-        statementTriggers.add(new StatementTrigger(condition, fate, () -> {}));
+    public void onStatement(Predicate<Statement> condition, StatementOutcome outcome) {
+        statementTriggers.add(new StatementTrigger(condition, outcome, () -> {}));
     }
 
     /** Injects a fault just before the next statement that matches takes effect. */
     public void beforeStatement(Predicate<Statement> condition, Runnable fault) {
-        statementTriggers.add(new StatementTrigger(condition, Fate.EXECUTE, fault));
+        statementTriggers.add(new StatementTrigger(condition, StatementOutcome.EXECUTE, fault));
     }
 
     // Nodes
@@ -221,10 +221,10 @@ public final class Faults {
 
     public void crash(String node, Duration downtime) {
         if (!simulation.node(node).tasks().isCrashed()) {
-            noteNodeFault("crash " + node, downtime);
+            traceNodeFault("crash " + node, downtime);
             simulation.node(node).crash();
             loop.world().after(downtime, () -> {
-                note("start " + node);
+                traceFault("start " + node);
                 simulation.startNode(node);
             });
         }
@@ -240,7 +240,7 @@ public final class Faults {
                                 !node.equals(leader) && simulation.raft().isConnected(node))
                         .findFirst()
                         .ifPresent(node -> {
-                            noteNodeFault("transfer the leadership to " + node, Duration.ZERO);
+                            traceNodeFault("transfer the leadership to " + node, Duration.ZERO);
                             simulation.raft().transferTo(node);
                         }));
     }
@@ -248,7 +248,7 @@ public final class Faults {
     /** Cuts the leader off from the other nodes, but not from the servers. */
     public void isolateLeader(Duration length) {
         simulation.raft().leader().ifPresent(node -> {
-            noteNodeFault("isolate " + node + " for " + length, length);
+            traceNodeFault("isolate " + node + " for " + length, length);
             simulation.raft().setIsolated(node, true);
             loop.world().after(length, () -> simulation.raft().setIsolated(node, false));
         });
@@ -256,21 +256,21 @@ public final class Faults {
 
     public void pauseLeader(Duration length) {
         simulation.raft().leader().ifPresent(node -> {
-            noteNodeFault("pause " + node + " for " + length, length);
+            traceNodeFault("pause " + node + " for " + length, length);
             simulation.node(node).tasks().pause(length);
         });
     }
 
     /** The leader loses its lease and cannot commit for a while, but stays the leader. */
-    public void doubtLease(Duration length) {
-        noteNodeFault("no majority answers for " + length, length);
-        simulation.raft().doubtLease(length);
+    public void suspendLease(Duration length) {
+        traceNodeFault("no majority answers for " + length, length);
+        simulation.raft().suspendLease(length);
     }
 
     /** The leader's next proposal fails with {@code OutcomeUnknown}. */
     public void loseOutcome(boolean isCommitted) {
         simulation.raft().leader().ifPresent(node -> {
-            noteNodeFault(
+            traceNodeFault(
                     "lose the outcome of a proposal that is " + (isCommitted ? "" : "not ") + "committed",
                     Duration.ZERO);
             simulation
@@ -282,7 +282,7 @@ public final class Faults {
 
     /** The followers apply nothing for a while. */
     public void lagFollowers(Duration length) {
-        note("the followers lag for " + length);
+        traceFault("the followers lag for " + length);
         simulation.nodeNames().forEach(node -> simulation.node(node).log().lag(length));
     }
 
@@ -290,7 +290,7 @@ public final class Faults {
 
     /** Injects a fault at a later step. Each proposal, changing statement and hook of any node is a step; 1 is the next. */
     public void atStep(int step, Runnable fault) {
-        triggers.add(new Trigger(steps + step, fault));
+        stepTriggers.add(new StepTrigger(steps + step, fault));
     }
 
     /** The number of steps so far. */
@@ -305,36 +305,36 @@ public final class Faults {
     }
 
     /** Drops the faults that wait for a step or a statement, and lets slow replicas apply their backlog. */
-    void disarm() {
+    void cancelPendingFaults() {
         slowAppliers.forEach(server -> server.setApplyTime(SimServer.APPLY_TIME));
-        triggers.clear();
+        stepTriggers.clear();
         statementTriggers.clear();
     }
 
     void step() {
         steps++;
-        for (Trigger trigger : List.copyOf(triggers)) {
-            if (trigger.step() <= steps && triggers.remove(trigger)) {
-                simulation.count(Coverage.FAULT_AT_STEP);
+        for (StepTrigger trigger : List.copyOf(stepTriggers)) {
+            if (trigger.step() <= steps && stepTriggers.remove(trigger)) {
+                simulation.recordCoverage(Coverage.FAULT_AT_STEP);
                 trigger.fault().run();
             }
         }
     }
 
-    Fate before(Statement statement) {
+    StatementOutcome applyStatementTriggers(Statement statement) {
         step();
         for (StatementTrigger trigger : List.copyOf(statementTriggers)) {
             if (trigger.condition().test(statement)) {
                 statementTriggers.remove(trigger);
                 trigger.fault().run();
-                if (trigger.fate() != Fate.EXECUTE) {
-                    note(trigger.fate() + " on " + statement.server().name() + ": " + statement.text());
+                if (trigger.outcome() != StatementOutcome.EXECUTE) {
+                    traceFault(trigger.outcome() + " on " + statement.server().name() + ": " + statement.text());
                     failedStatements.put(statement.server(), loop.now());
-                    return trigger.fate();
+                    return trigger.outcome();
                 }
             }
         }
-        return Fate.EXECUTE;
+        return StatementOutcome.EXECUTE;
     }
 
     // Queries for the invariant checks
@@ -353,47 +353,49 @@ public final class Faults {
     }
 
     /** The server's outages, oldest first. */
-    List<Period> outages(SimServer server) {
+    List<OutagePeriod> outages(SimServer server) {
         return periods.stream().filter(period -> period.server == server).toList();
     }
 
-    Optional<Period> ongoing(SimServer server) {
+    Optional<OutagePeriod> ongoingOutage(SimServer server) {
         return periods.stream()
                 .filter(period -> period.server == server && period.isOngoing())
                 .findFirst();
     }
 
     private boolean isIsolated(SimServer server) {
-        return ongoing(server).filter(period -> period.outage == Outage.ISOLATE).isPresent();
+        return ongoingOutage(server)
+                .filter(period -> period.outage == Outage.ISOLATE)
+                .isPresent();
     }
 
     /** When the latest fault of a node ended or will end; negative if there was none. */
-    long nodesDisturbedUntil() {
-        return nodesDisturbedUntil;
+    long lastNodeFaultEnd() {
+        return lastNodeFaultEnd;
     }
 
-    int nodeFaults() {
-        return nodeFaults;
+    int nodeFaultCount() {
+        return nodeFaultCount;
     }
 
     /** The latest start or end of any fault. It is in the future if a fault is scheduled. */
     long lastChange() {
-        return Math.max(lastChange, nodesDisturbedUntil);
+        return Math.max(lastChange, lastNodeFaultEnd);
     }
 
     /** Whether an administrator stopped the replica, or broke its SQL thread with an errant transaction. */
     boolean wasStopped(SimServer server) {
-        return stopped.contains(server) || (errantServers.contains(server) && server.isApplierBroken());
+        return stoppedReplicas.contains(server) || (errantServers.contains(server) && server.isApplierBroken());
     }
 
     /** Records that a deposed leader, which was paused after its last lease check, made the server writable. */
-    void madeWritableLate(SimServer server) {
+    void recordMadeWritableByDeposedLeader(SimServer server) {
         madeWritableLate.add(server);
     }
 
     /** Records a {@code STOP REPLICA} from a paused and deposed leader. The checks treat it as an administrator's. */
-    void stoppedLate(SimServer server) {
-        stopped.add(server);
+    void recordStoppedByDeposedLeader(SimServer server) {
+        stoppedReplicas.add(server);
     }
 
     /** Whether the server's source has restarted without its last transactions, which the server may still have. */
@@ -444,13 +446,13 @@ public final class Faults {
         return mayReuseGtids;
     }
 
-    private void noteNodeFault(String text, Duration length) {
-        nodeFaults++;
-        nodesDisturbedUntil = Math.max(nodesDisturbedUntil, loop.now() + length.toNanos());
-        note(text);
+    private void traceNodeFault(String text, Duration length) {
+        nodeFaultCount++;
+        lastNodeFaultEnd = Math.max(lastNodeFaultEnd, loop.now() + length.toNanos());
+        traceFault(text);
     }
 
-    private void note(String text) {
+    private void traceFault(String text) {
         lastChange = Math.max(lastChange, loop.now());
         loop.trace().add("FAULT", text);
     }

@@ -31,12 +31,13 @@ final class FinalStateChecks implements SimRaft.Listener {
             List.of(StatementChecks.RECONNECT_TAG, "original-net-timeout", "isolation-fence");
 
     /** Time for repairs to begin, after a fault or a step of a recovery. */
-    private static final long QUIET = Duration.ofSeconds(2).toNanos();
+    private static final long QUIET_PERIOD_NANOS = Duration.ofSeconds(2).toNanos();
 
     /** Longer than the stall period, so that a failover that is still to come does not count as refused. */
-    private static final long QUIET_WITHOUT_PRIMARY = Duration.ofSeconds(12).toNanos();
+    private static final long QUIET_PERIOD_WITHOUT_PRIMARY_NANOS =
+            Duration.ofSeconds(12).toNanos();
 
-    private static final long LONGEST_WAIT = Duration.ofSeconds(2).toNanos();
+    private static final long MAX_TASK_WAIT_NANOS = Duration.ofSeconds(2).toNanos();
 
     private static final int MAX_NEW_ATTEMPTS = 3;
 
@@ -67,14 +68,14 @@ final class FinalStateChecks implements SimRaft.Listener {
     /** The first violation in the current state; empty once the cluster has settled. */
     Optional<InvariantViolation> violation() {
         if (simulation.faults().hasUnfencedWriter()) {
-            return unfinishedWork().map(text -> new InvariantViolation(Invariant.CONVERGENCE, text));
+            return findUnfinishedWork().map(text -> new InvariantViolation(Invariant.CONVERGENCE, text));
         }
-        return unfinishedWork()
-                .or(this::wrongPrimaries)
-                .or(this::strayReplica)
+        return findUnfinishedWork()
+                .or(this::findWrongPrimaryCount)
+                .or(this::findUnreportedDetachedReplica)
                 .map(text -> new InvariantViolation(Invariant.CONVERGENCE, text))
-                .or(() -> differentTable().map(text -> new InvariantViolation(Invariant.TABLES_AGREE, text)))
-                .or(() -> loop.waitingSince(loop.now() - LONGEST_WAIT).stream()
+                .or(() -> findTableMismatch().map(text -> new InvariantViolation(Invariant.TABLES_AGREE, text)))
+                .or(() -> loop.stacksOfTasksWaitingSince(loop.now() - MAX_TASK_WAIT_NANOS).stream()
                         .findFirst()
                         .map(stack -> new InvariantViolation(Invariant.NO_DEADLOCK, "still waiting: " + stack)))
                 .or(() -> simulation.network().unmodelledCalls().stream()
@@ -82,20 +83,21 @@ final class FinalStateChecks implements SimRaft.Listener {
                         .map(call -> new InvariantViolation(Invariant.NO_EXCEPTION, "not modelled: " + call)));
     }
 
-    private long quietFor() {
+    private long nanosSinceLastChange() {
         return loop.now() - Math.max(lastRecoveryChange, simulation.faults().lastChange());
     }
 
-    private Optional<String> unfinishedWork() {
-        if (quietFor() < QUIET || simulation.leader().isEmpty()) {
+    private Optional<String> findUnfinishedWork() {
+        if (nanosSinceLastChange() < QUIET_PERIOD_NANOS || simulation.leader().isEmpty()) {
             return Optional.of("there is no leader, or faults and recoveries have not stopped");
         }
         for (RecoveryRecord recovery : simulation.recoveries()) {
             if (recovery.isRunning() || recovery.owesHooks()) {
-                return Optional.of("recovery " + recovery.id() + (recovery.isRunning() ? " runs" : " has pending hooks"));
+                return Optional.of(
+                        "recovery " + recovery.id() + (recovery.isRunning() ? " runs" : " has pending hooks"));
             }
         }
-        for (SimServer server : reachable()) {
+        for (SimServer server : reachableServers()) {
             for (String tag : REPAIR_TAGS) {
                 // A promoted server keeps the tag of a reconnect until it replicates again.
                 if (tagsOf(server).containsKey(tag) && server.source().isPresent()) {
@@ -127,8 +129,8 @@ final class FinalStateChecks implements SimRaft.Listener {
                 .isPresent();
     }
 
-    private Optional<String> wrongPrimaries() {
-        List<String> writable = reachable().stream()
+    private Optional<String> findWrongPrimaryCount() {
+        List<String> writable = reachableServers().stream()
                 .filter(SimServer::isWritable)
                 .map(SimServer::name)
                 .toList();
@@ -142,12 +144,12 @@ final class FinalStateChecks implements SimRaft.Listener {
         }
         if (simulation.servers().stream()
                         .noneMatch(server -> simulation.faults().wasImpaired(server, 0))
-                && simulation.faults().nodeFaults() <= 1
+                && simulation.faults().nodeFaultCount() <= 1
                 && simulation.recoveries().stream().noneMatch(Invariants::isForced)) {
             return Optional.of("no server failed, but none is writable");
         }
         SimNode leader = simulation.leader().orElseThrow();
-        if (quietFor() < QUIET_WITHOUT_PRIMARY || !isRefusalRecorded(leader)) {
+        if (nanosSinceLastChange() < QUIET_PERIOD_WITHOUT_PRIMARY_NANOS || !isRefusalRecorded(leader)) {
             return Optional.of("no server is writable, and no refusal is recorded");
         }
         return leader.view().clusters().stream()
@@ -190,9 +192,9 @@ final class FinalStateChecks implements SimRaft.Listener {
      * the primary has a replica.
      */
     private boolean isRestartedPrimaryLeftReadOnly() {
-        boolean isRecovered = simulation.configuration().get(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER);
-        return reachable().stream()
-                .filter(server -> !isRecovered
+        boolean recoversReadOnlyPrimaries = simulation.configuration().get(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER);
+        return reachableServers().stream()
+                .filter(server -> !recoversReadOnlyPrimaries
                         || simulation.servers().stream()
                                 .noneMatch(replica -> replica.source().equals(Optional.of(server.key()))))
                 .filter(server -> server.source().isEmpty()
@@ -204,7 +206,7 @@ final class FinalStateChecks implements SimRaft.Listener {
     }
 
     /** An unimpaired replica must still replicate, unless a recovery reported it or its source is down. */
-    private Optional<String> strayReplica() {
+    private Optional<String> findUnreportedDetachedReplica() {
         SimServer primary = primary().orElse(null);
         for (SimServer server : simulation.servers()) {
             if (server == primary
@@ -220,17 +222,18 @@ final class FinalStateChecks implements SimRaft.Listener {
                 continue;
             }
             Optional<SimServer> source = server.source().map(simulation.network()::server);
-            boolean isSourceAway = source.filter(
-                            above -> above != primary && (above.source().isPresent() || isFailedCandidate(above)))
-                    .flatMap(simulation.faults()::ongoing)
+            boolean isSourceUnavailable = source.filter(sourceServer -> sourceServer != primary
+                            && (sourceServer.source().isPresent() || isFailedCandidate(sourceServer)))
+                    .flatMap(simulation.faults()::ongoingOutage)
                     .isPresent();
             boolean isAttached = server.isReplicating()
-                    && source.filter(above -> above == primary || above.source().isPresent())
+                    && source.filter(sourceServer -> sourceServer == primary
+                                    || sourceServer.source().isPresent())
                             .isPresent();
             boolean isAheadOfSource =
                     server.isRejectedBySource() && simulation.faults().hasSourceLostData(server);
             if (!isAttached
-                    && !isSourceAway
+                    && !isSourceUnavailable
                     && !isAheadOfSource
                     && !simulation.faults().hasLostData(primary)) {
                 return Optional.of(server.name() + " does not replicate from " + primary.name()
@@ -271,23 +274,26 @@ final class FinalStateChecks implements SimRaft.Listener {
                                                 error.contains(server.key().toString())));
     }
 
-    private Optional<String> differentTable() {
+    private Optional<String> findTableMismatch() {
         SimServer primary = primary().orElse(null);
         if (primary == null || simulation.faults().mayReuseGtids()) {
             return Optional.empty();
         }
         Set<Long> expected = clientWrites(primary);
-        for (SimServer server : reachable()) {
+        for (SimServer server : reachableServers()) {
             boolean isLossyCoPrimary = primary.source().equals(Optional.of(server.key()))
                     && simulation.faults().hasLostData(server);
-            if (follows(server, primary) && !tagsOf(server).containsKey("incomplete-data") && !isLossyCoPrimary) {
+            if (replicatesFrom(server, primary)
+                    && !tagsOf(server).containsKey("incomplete-data")
+                    && !isLossyCoPrimary) {
                 Set<Long> actual = clientWrites(server);
                 // A commit that still waits for semi-sync is not in the primary's table yet.
                 if (!actual.containsAll(expected)
                         || (actual.size() > expected.size() + primary.waitingCommits()
                                 && !simulation.faults().hasSourceLostData(server))) {
                     return Optional.of(server.name() + " replicates from " + primary.name() + ", but lacks the writes "
-                            + without(expected, actual) + " and has " + without(actual, expected) + " in addition");
+                            + difference(expected, actual) + " and has " + difference(actual, expected)
+                            + " in addition");
                 }
             }
         }
@@ -300,18 +306,19 @@ final class FinalStateChecks implements SimRaft.Listener {
         return writes;
     }
 
-    private static Set<Long> without(Set<Long> all, Set<Long> some) {
-        return all.stream().filter(id -> !some.contains(id)).collect(Collectors.toCollection(TreeSet::new));
+    private static Set<Long> difference(Set<Long> all, Set<Long> excluded) {
+        return all.stream().filter(id -> !excluded.contains(id)).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private boolean follows(SimServer server, SimServer primary) {
-        SimServer at = server;
+    private boolean replicatesFrom(SimServer server, SimServer primary) {
+        SimServer current = server;
         for (int hops = 0; hops < simulation.servers().size(); hops++) {
-            if (!at.isReplicating() || simulation.faults().ongoing(at).isPresent()) {
+            if (!current.isReplicating()
+                    || simulation.faults().ongoingOutage(current).isPresent()) {
                 return false;
             }
-            at = simulation.network().server(at.source().orElseThrow());
-            if (at == primary) {
+            current = simulation.network().server(current.source().orElseThrow());
+            if (current == primary) {
                 return true;
             }
         }
@@ -327,7 +334,7 @@ final class FinalStateChecks implements SimRaft.Listener {
         if (primary == null || acknowledged.isEmpty() || faults.mayReuseGtids() || faults.hasUnfencedWriter()) {
             return;
         }
-        simulation.count(Coverage.SEMI_SYNC_COMMIT);
+        simulation.recordCoverage(Coverage.SEMI_SYNC_COMMIT);
         for (Write write : acknowledged) {
             if (!primary.has(write)
                     && !isLossReported(write)
@@ -347,7 +354,7 @@ final class FinalStateChecks implements SimRaft.Listener {
         long promotedAt = simulation.recoveries().stream()
                 .filter(recovery -> recovery.kind().replacesPrimary()
                         && recovery.successor().equals(Optional.of(primary.key())))
-                .mapToLong(recovery -> Invariants.nanos(recovery.startedAt()))
+                .mapToLong(recovery -> Invariants.toSimulatedNanos(recovery.startedAt()))
                 .min()
                 .orElse(Long.MAX_VALUE);
         return write.server() != primary
@@ -362,7 +369,9 @@ final class FinalStateChecks implements SimRaft.Listener {
         return simulation.recoveries().stream()
                 .filter(recovery -> Invariants.isForced(recovery)
                         && recovery.failure().key().equals(write.server().key())
-                        && simulation.faults().wasImpaired(write.server(), Invariants.nanos(recovery.startedAt())))
+                        && simulation
+                                .faults()
+                                .wasImpaired(write.server(), Invariants.toSimulatedNanos(recovery.startedAt())))
                 .flatMap(recovery -> recovery.result().stream())
                 .anyMatch(result -> !result.errors().isEmpty()
                         && write.receivers().stream().map(simulation::key).allMatch(result.lostReplicas()::contains));
@@ -378,24 +387,24 @@ final class FinalStateChecks implements SimRaft.Listener {
                                 && (!result.isSuccessful() || result.loss().isPresent()));
     }
 
-    private List<SimServer> reachable() {
+    private List<SimServer> reachableServers() {
         return simulation.servers().stream()
                 .filter(server -> simulation
                         .faults()
-                        .ongoing(server)
-                        .filter(this::hidesFromLeader)
+                        .ongoingOutage(server)
+                        .filter(this::makesUnreachableFromLeader)
                         .isEmpty())
                 .toList();
     }
 
     /** A server that was cut off from an earlier leader is reachable from the current leader. */
-    private boolean hidesFromLeader(Faults.Period period) {
+    private boolean makesUnreachableFromLeader(Faults.OutagePeriod period) {
         return period.outage != Faults.Outage.CUT_FROM_LEADER
                 || simulation.raft().leader().map(period.cutFrom::contains).orElse(true);
     }
 
     private Optional<SimServer> primary() {
-        return reachable().stream().filter(SimServer::isWritable).findFirst();
+        return reachableServers().stream().filter(SimServer::isWritable).findFirst();
     }
 
     private Optional<ServerStatus.State> status(SimServer server) {

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.hooks.HookPoint;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.sim.server.Fate;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.Statement.Kind;
+import io.quorate.sim.server.StatementOutcome;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -23,7 +23,7 @@ class InterruptedUndoTest {
 
     @ParameterizedTest
     @EnumSource(names = {"STOP_REPLICATION", "CHANGE_SOURCE"})
-    void aResumedTakeoverRestartsASiblingThatWasMovingBeforeTheSwitch(Kind lastStatement) {
+    void aResumedTakeoverRestartsASiblingWhoseMoveWasInterrupted(Kind lastStatement) {
         Simulation.run(sim -> {
             sim.addCluster("db1", "db2", "db3");
             sim.start();
@@ -105,7 +105,7 @@ class InterruptedUndoTest {
                 sim.faults().beforeStatement(on("db1", Kind.CHANGE_SOURCE), crash);
             } else {
                 // The new primary is published while this statement is unanswered.
-                sim.faults().onStatement(on("db2", Kind.STOP_REPLICATION), Fate.LOSE_REQUEST);
+                sim.faults().onStatement(on("db2", Kind.STOP_REPLICATION), StatementOutcome.LOSE_REQUEST);
                 sim.faults()
                         .beforeStatement(
                                 on("db2", Kind.MAKE_WRITABLE),
@@ -126,7 +126,7 @@ class InterruptedUndoTest {
         Simulation.run(sim -> {
             sim.addCluster("db1", "db2", "db3");
             sim.start();
-            sim.faults().onStatement(on("db2", Kind.MAKE_WRITABLE), Fate.FAIL);
+            sim.faults().onStatement(on("db2", Kind.MAKE_WRITABLE), StatementOutcome.FAIL);
             sim.faults()
                     .beforeStatement(
                             on("db3", Kind.STOP_REPLICATION)
@@ -142,14 +142,14 @@ class InterruptedUndoTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void anUndoThatNeededTheLeaseIsFinishedLater(boolean isVetoed) {
+    void aFailoverUndoFinishesWhenTheLeaderRegainsItsLease(boolean isVetoed) {
         Simulation.run(sim -> {
             sim.addCluster("db1", "db2", "db3");
             sim.start();
             sim.hooks().set(HookPoint.FENCING, Duration.ofMillis(5), values -> {
                 if (!sim.server("db1").isUp()) {
                     sim.faults().restart("db1", true, 0);
-                    sim.faults().doubtLease(Duration.ofSeconds(4));
+                    sim.faults().suspendLease(Duration.ofSeconds(4));
                 }
                 return !isVetoed;
             });

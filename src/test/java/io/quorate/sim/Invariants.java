@@ -3,9 +3,9 @@ package io.quorate.sim;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.mysql.MySqlSettings;
 import io.quorate.settings.DiscoveryKeys;
-import io.quorate.sim.server.Fate;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
+import io.quorate.sim.server.StatementOutcome;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -24,8 +24,8 @@ final class Invariants {
     private final StatementChecks statements;
     private final PromotionChecks promotions;
     private final FinalStateChecks finalState;
-    private Optional<ReadinessCheck> forecast = Optional.empty();
-    private long singleWriterAt;
+    private Optional<ReadinessCheck> readinessCheck = Optional.empty();
+    private long lastSingleWriterNanos;
 
     Invariants(Simulation simulation, EventLoop loop) {
         this.simulation = simulation;
@@ -38,31 +38,32 @@ final class Invariants {
         loop.world().every(CHECK_INTERVAL, this::checkFence);
     }
 
-    void before(Statement statement, Fate fate) {
+    void before(Statement statement, StatementOutcome outcome) {
         statements.check(statement);
-        if (fate == Fate.EXECUTE || fate == Fate.LOSE_REPLY) {
+        if (outcome == StatementOutcome.EXECUTE || outcome == StatementOutcome.LOSE_REPLY) {
             promotions.before(statement);
         }
     }
 
     /** Records what {@code readiness} predicts. The caller then makes the primary fail. */
     void predictFailureOf(String primary) {
-        forecast = Optional.of(new ReadinessCheck(simulation, primary));
+        readinessCheck = Optional.of(new ReadinessCheck(simulation, primary));
     }
 
     private void checkFence() {
         Faults faults = simulation.faults();
         List<String> writable = simulation.servers().stream()
-                .filter(server -> server.isWritable() && faults.ongoing(server).isEmpty())
+                .filter(server ->
+                        server.isWritable() && faults.ongoingOutage(server).isEmpty())
                 .map(SimServer::name)
                 .toList();
         if (writable.size() < 2 || faults.hasUnfencedWriter()) {
-            singleWriterAt = loop.now();
+            lastSingleWriterNanos = loop.now();
             return;
         }
         Duration poll = simulation.configuration().duration(DiscoveryKeys.INSTANCE_POLL_SECONDS);
         long limit = poll.multipliedBy(2).plusSeconds(3).toNanos();
-        if (loop.now() - Math.max(singleWriterAt, faults.lastChange()) > limit) {
+        if (loop.now() - Math.max(lastSingleWriterNanos, faults.lastChange()) > limit) {
             throw new InvariantViolation(Invariant.FENCE, writable + " stay writable");
         }
     }
@@ -78,20 +79,20 @@ final class Invariants {
 
     /** Waits until the final state satisfies all invariants, and fails if the time limit expires first. */
     void settle(Runnable stopClients) {
-        long began = loop.now();
-        simulation.note("settling");
+        long startNanos = loop.now();
+        simulation.traceSetup("settling");
         stopClients.run();
-        Optional<InvariantViolation> open = Optional.empty();
-        while (loop.now() - Math.max(began, simulation.faults().lastChange()) < settleLimit()) {
+        Optional<InvariantViolation> violation = Optional.empty();
+        while (loop.now() - Math.max(startNanos, simulation.faults().lastChange()) < settleLimit()) {
             simulation.sleep(CHECK_INTERVAL);
-            open = finalState.violation().or(() -> forecast.flatMap(ReadinessCheck::violation));
-            if (open.isEmpty()) {
+            violation = finalState.violation().or(() -> readinessCheck.flatMap(ReadinessCheck::violation));
+            if (violation.isEmpty()) {
                 finalState.checkDurability();
-                forecast.ifPresent(ReadinessCheck::count);
+                readinessCheck.ifPresent(ReadinessCheck::recordCoverage);
                 return;
             }
         }
-        loop.fail(open.orElseThrow());
+        loop.fail(violation.orElseThrow());
         loop.throwIfFailed();
     }
 
@@ -100,7 +101,7 @@ final class Invariants {
         return recovery.failure().commandHint().startsWith("force-");
     }
 
-    static long nanos(Instant time) {
+    static long toSimulatedNanos(Instant time) {
         return Duration.between(EventLoop.START, time).toNanos();
     }
 }

@@ -19,7 +19,7 @@ record LogRecorder(Simulation simulation, Trace trace) implements SimRaft.Listen
     @Override
     public void elected(String node) {
         if (simulation.raft().epoch() > 1) {
-            simulation.count(Coverage.LEADER_CHANGE);
+            simulation.recordCoverage(Coverage.LEADER_CHANGE);
         }
     }
 
@@ -31,7 +31,7 @@ record LogRecorder(Simulation simulation, Trace trace) implements SimRaft.Listen
             trace.add(node, () -> "commit " + describe(change) + outcome.fold(id -> "", why -> " REFUSED: " + why));
         }
         if (outcome.isDone()) {
-            coverageOf(change).ifPresent(simulation::count);
+            coverageOf(change).ifPresent(simulation::recordCoverage);
         }
     }
 

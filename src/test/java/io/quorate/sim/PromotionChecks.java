@@ -25,7 +25,7 @@ import java.util.Optional;
 final class PromotionChecks implements SimRaft.Listener {
 
     /** Quorate must notice within this time that a failed primary is reachable again. */
-    private static final long JUST_RETURNED = Duration.ofSeconds(2).toNanos();
+    private static final long RETURN_GRACE_NANOS = Duration.ofSeconds(2).toNanos();
 
     /** Lossless semi-sync skips the stall period, but two pings must time out and a forced reconnect must fail. */
     private static final Duration SHORTEST_STALL = Duration.ofSeconds(1);
@@ -46,7 +46,7 @@ final class PromotionChecks implements SimRaft.Listener {
         if (statement.kind() == Statement.Kind.SET_READ_ONLY
                 && server.isWritable()
                 && simulation.state().recoveries().servers().isFenced(server.key())) {
-            simulation.count(Coverage.FENCE);
+            simulation.recordCoverage(Coverage.FENCE);
         }
         simulation.state().recoveries().running().stream()
                 .filter(recovery -> recovery.kind().replacesPrimary()
@@ -62,12 +62,12 @@ final class PromotionChecks implements SimRaft.Listener {
             checkPrimaryHasFailed(failed, statement);
         } else if (statement.kind() == Statement.Kind.MAKE_WRITABLE
                 && !statement.server().isWritable()) {
-            checkComplete(statement.server(), failed, recovery);
+            checkSuccessorHasAllCommits(statement.server(), failed, recovery);
         } else if (statement.kind() == Statement.Kind.CHANGE_SOURCE
                 && recovery.undertaking()
                         .flatMap(RecoveryRecord.RecoveryIntent::successor)
                         .equals(Optional.of(statement.server().key()))) {
-            simulation.count(Coverage.CATCH_UP);
+            simulation.recordCoverage(Coverage.CATCH_UP);
         }
     }
 
@@ -75,11 +75,12 @@ final class PromotionChecks implements SimRaft.Listener {
         Faults faults = simulation.faults();
         // The check for the primary's return precedes the promotion, which a fault of the node or the candidate can
         // delay.
-        boolean isDelayed = faults.wasImpaired(reset.server(), reset.sentAtNanos() - JUST_RETURNED)
-                || faults.nodesDisturbedUntil() >= reset.sentAtNanos() - JUST_RETURNED;
-        long since = isDelayed ? 0 : reset.sentAtNanos() - JUST_RETURNED;
-        List<Faults.Period> outages = faults.outages(primary);
-        boolean hasFailed = outages.stream().anyMatch(period -> period.outage.isReal() && isLongEnough(period, primary))
+        boolean isDelayed = faults.wasImpaired(reset.server(), reset.sentAtNanos() - RETURN_GRACE_NANOS)
+                || faults.lastNodeFaultEnd() >= reset.sentAtNanos() - RETURN_GRACE_NANOS;
+        long since = isDelayed ? 0 : reset.sentAtNanos() - RETURN_GRACE_NANOS;
+        List<Faults.OutagePeriod> outages = faults.outages(primary);
+        boolean hasFailed = outages.stream()
+                        .anyMatch(period -> period.outage.affectsReplicas() && justifiesFailover(period, primary))
                 && outages.stream().anyMatch(period -> period.until >= since || period.hasLostData);
         if (!hasFailed) {
             loop.fail(new InvariantViolation(
@@ -88,7 +89,7 @@ final class PromotionChecks implements SimRaft.Listener {
         }
     }
 
-    private boolean isLongEnough(Faults.Period period, SimServer primary) {
+    private boolean justifiesFailover(Faults.OutagePeriod period, SimServer primary) {
         Duration stall = primary.instance().semiSync().sourceEnabled()
                 ? SHORTEST_STALL
                 : simulation.configuration().duration(RecoveryKeys.PRIMARY_STALL_SECONDS);
@@ -99,7 +100,7 @@ final class PromotionChecks implements SimRaft.Listener {
                         >= stall.minusMillis(200).toNanos();
     }
 
-    private void checkComplete(SimServer successor, SimServer failed, RecoveryRecord recovery) {
+    private void checkSuccessorHasAllCommits(SimServer successor, SimServer failed, RecoveryRecord recovery) {
         Faults faults = simulation.faults();
         if (faults.mayReuseGtids()) {
             return;
@@ -107,19 +108,20 @@ final class PromotionChecks implements SimRaft.Listener {
         List<Write> missing = simulation.network().writes().stream()
                 .filter(write -> write.isAcknowledged() && write.server() == failed && !successor.has(write))
                 .toList();
-        long since = firstAttempt(recovery)
+        long since = firstRecoveryStartNanos(recovery)
                 - simulation
                         .configuration()
                         .duration(DiscoveryKeys.INSTANCE_POLL_SECONDS)
                         .toNanos();
         for (SimServer holder : simulation.servers()) {
-            Optional<Write> held = missing.stream().filter(holder::hasReceived).findFirst();
-            if (held.isEmpty() || faults.wasImpaired(holder, since)) {
+            Optional<Write> missingWrite =
+                    missing.stream().filter(holder::hasReceived).findFirst();
+            if (missingWrite.isEmpty() || faults.wasImpaired(holder, since)) {
                 continue;
             }
             String loss = successor.name() + " was made writable without the acknowledged commit "
-                    + held.get().gtid().orElseThrow() + ", which " + holder.name() + " holds";
-            if (mayBeReported(holder, successor, failed, recovery)) {
+                    + missingWrite.get().gtid().orElseThrow() + ", which " + holder.name() + " holds";
+            if (isReportingTheLossEnough(holder, successor, failed, recovery)) {
                 lossesToReport.put(successor, loss);
             } else {
                 loop.fail(new InvariantViolation(Invariant.COMPLETE_SUCCESSOR, loss));
@@ -127,7 +129,8 @@ final class PromotionChecks implements SimRaft.Listener {
         }
     }
 
-    private boolean mayBeReported(SimServer holder, SimServer successor, SimServer failed, RecoveryRecord recovery) {
+    private boolean isReportingTheLossEnough(
+            SimServer holder, SimServer successor, SimServer failed, RecoveryRecord recovery) {
         if (holder == successor) {
             return false;
         }
@@ -136,17 +139,17 @@ final class PromotionChecks implements SimRaft.Listener {
         }
         Optional<ReplicationChannel> channel = holder.instance().channel();
         return holder.isApplierBroken()
-                || channel.filter(own -> own.source().equals(failed.key())
-                                && own.configuredDelay().isZero())
+                || channel.filter(holderChannel -> holderChannel.source().equals(failed.key())
+                                && holderChannel.configuredDelay().isZero())
                         .isEmpty();
     }
 
     /** When the first recovery of this server began. */
-    private long firstAttempt(RecoveryRecord recovery) {
+    private long firstRecoveryStartNanos(RecoveryRecord recovery) {
         return simulation.recoveries().stream()
                 .filter(earlier ->
                         earlier.failure().key().equals(recovery.failure().key()))
-                .mapToLong(earlier -> Invariants.nanos(earlier.startedAt()))
+                .mapToLong(earlier -> Invariants.toSimulatedNanos(earlier.startedAt()))
                 .min()
                 .orElseThrow();
     }
@@ -184,7 +187,7 @@ final class PromotionChecks implements SimRaft.Listener {
                 simulation.configuration().get(RecoveryKeys.APPLY_MYSQL_PROMOTION_AFTER_MASTER_FAILOVER);
         if (isPromotionApplied
                 && !successor.isWritable()
-                && !simulation.faults().hadOutage(successor, firstAttempt(recovery))) {
+                && !simulation.faults().hadOutage(successor, firstRecoveryStartNanos(recovery))) {
             loop.fail(new InvariantViolation(
                     Invariant.HONEST_SUCCESS, "the recovery is successful, but " + successor.name() + " is read-only"));
         }

@@ -15,14 +15,14 @@ final class ReadinessCheck {
     private final Simulation simulation;
     private final SimServer primary;
     private final ReadinessSummary forecast;
-    private final long madeAt;
+    private final long forecastAtNanos;
 
     ReadinessCheck(Simulation simulation, String primary) {
         this.simulation = simulation;
         this.primary = simulation.server(primary);
         this.forecast = simulation.readiness(primary);
-        this.madeAt = simulation.clock().nanoTime();
-        simulation.note("readiness: " + forecast.state() + ", " + forecast.sentence() + ", maxLoss "
+        this.forecastAtNanos = simulation.clock().nanoTime();
+        simulation.traceSetup("readiness: " + forecast.state() + ", " + forecast.sentence() + ", maxLoss "
                 + forecast.maxLoss().orElse(null));
     }
 
@@ -35,9 +35,9 @@ final class ReadinessCheck {
                 : Optional.empty();
     }
 
-    void count() {
+    void recordCoverage() {
         if (applies()) {
-            simulation.count(Coverage.READINESS_CHECKED);
+            simulation.recordCoverage(Coverage.READINESS_CHECKED);
         }
     }
 
@@ -46,21 +46,23 @@ final class ReadinessCheck {
         Faults faults = simulation.faults();
         long replacedAt = simulation.recoveries().stream()
                 .filter(recovery -> recovery.successor().isPresent() && recovery.kind() == RecoveryKind.PRIMARY)
-                .mapToLong(recovery -> Invariants.nanos(recovery.ended().orElseThrow()))
+                .mapToLong(
+                        recovery -> Invariants.toSimulatedNanos(recovery.ended().orElseThrow()))
                 .findFirst()
                 .orElse(Long.MAX_VALUE);
-        return faults.nodeFaults() <= 1
+        return faults.nodeFaultCount() <= 1
                 && faults.outages(primary).stream().allMatch(period -> period.until >= replacedAt)
-                && !faults.hadFailedStatement(primary, madeAt)
+                && !faults.hadFailedStatement(primary, forecastAtNanos)
                 && simulation.servers().stream()
                         .filter(server -> server != primary)
                         .noneMatch(this::hasChanged);
     }
 
     private boolean hasChanged(SimServer server) {
-        return simulation.faults().hadFailedStatement(server, madeAt)
+        return simulation.faults().hadFailedStatement(server, forecastAtNanos)
                 || simulation.faults().outages(server).stream()
-                        .anyMatch(period -> period.from >= madeAt || (period.until >= madeAt && !period.isOngoing()));
+                        .anyMatch(period -> period.from >= forecastAtNanos
+                                || (period.until >= forecastAtNanos && !period.isOngoing()));
     }
 
     private Optional<String> mismatch() {
@@ -85,7 +87,7 @@ final class ReadinessCheck {
         }
         String name = successor.get().toString();
         boolean isUndisturbed =
-                !simulation.faults().hasLag() && simulation.faults().nodeFaults() == 0;
+                !simulation.faults().hasLag() && simulation.faults().nodeFaultCount() == 0;
         if (isUndisturbed
                 && !forecast.successor().equals(Optional.of(name))
                 && !forecast.alternativeSuccessors().contains(name)) {
@@ -97,13 +99,13 @@ final class ReadinessCheck {
                 .filter(write -> write.isAcknowledged()
                         && write.server() == primary
                         && !promoted.has(write)
-                        && write.committedAtNanos() <= returnedAt())
+                        && write.committedAtNanos() <= primaryReturnedAtNanos())
                 .findFirst()
                 .map(write ->
                         name + " lacks the acknowledged commit " + write.gtid().orElseThrow());
     }
 
-    private long returnedAt() {
+    private long primaryReturnedAtNanos() {
         return simulation.faults().outages(primary).get(0).until;
     }
 }

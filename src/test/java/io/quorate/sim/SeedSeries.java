@@ -35,7 +35,7 @@ public final class SeedSeries {
     private final int seeds;
     private final SortedMap<Long, String> failures = new TreeMap<>();
     private final Map<Coverage, Long> coverage = new EnumMap<>(Coverage.class);
-    private Duration took = Duration.ZERO;
+    private Duration elapsed = Duration.ZERO;
 
     private SeedSeries(long firstSeed, int seeds) {
         this.firstSeed = firstSeed;
@@ -50,7 +50,7 @@ public final class SeedSeries {
     }
 
     private void runOn(int threads) {
-        long began = System.nanoTime();
+        long startNanos = System.nanoTime();
         AtomicLong next = new AtomicLong();
         List<CompletableFuture<Void>> workers = new ArrayList<>();
         for (int i = 0; i < threads; i++) {
@@ -63,7 +63,7 @@ public final class SeedSeries {
                     task -> new Thread(task, "simulation").start()));
         }
         workers.forEach(CompletableFuture::join);
-        took = Duration.ofNanos(System.nanoTime() - began);
+        elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
     }
 
     private synchronized void add(Simulation.Result result) {
@@ -146,8 +146,8 @@ public final class SeedSeries {
                 "%d seeds from %d in %.1f s (%.1f a second), %d failed; seeds with each event: %s",
                 seeds,
                 firstSeed,
-                took.toMillis() / 1e3,
-                seeds * 1e3 / Math.max(1, took.toMillis()),
+                elapsed.toMillis() / 1e3,
+                seeds * 1e3 / Math.max(1, elapsed.toMillis()),
                 failures.size(),
                 coverage);
     }

@@ -48,7 +48,7 @@ public final class SimHooks {
         return List.copyOf(runs);
     }
 
-    RecoveryServices.Hooks on(SimTasks node) {
+    RecoveryServices.Hooks forNode(SimTasks node) {
         return (point, values, listener) -> {
             Script script = scripts.getOrDefault(point, new Script(DEFAULT_DURATION, any -> true));
             node.sleep(Duration.ZERO);

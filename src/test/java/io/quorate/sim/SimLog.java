@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 final class SimLog implements ReplicatedLog {
 
     private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(10);
-    private static final int LATENCY = "commit".hashCode();
+    private static final int LATENCY_RANDOM_KEY = "commit".hashCode();
 
     /** What happens to a proposal whose proposer gets {@link OutcomeUnknown}. */
     enum LostOutcome {
@@ -61,19 +61,19 @@ final class SimLog implements ReplicatedLog {
     private final List<Consumer<ReplicatedState>> onApplied = new CopyOnWriteArrayList<>();
     private final List<Consumer<Leadership>> onLeadership = new CopyOnWriteArrayList<>();
     private final NavigableMap<Long, Long> leases = new TreeMap<>();
-    private Leadership elected = Leadership.NONE;
-    private int applied;
+    private Leadership knownLeadership = Leadership.NONE;
+    private int appliedIndex;
     private long leaseUntil;
-    private long heardAt;
+    private long lastHeartbeatAt;
     private long laggingUntil;
     private LostOutcome nextLostOutcome;
 
-    SimLog(SimRaft raft, EventLoop loop, String node, SimTasks tasks, int applied) {
+    SimLog(SimRaft raft, EventLoop loop, String node, SimTasks tasks, int appliedIndex) {
         this.raft = raft;
         this.loop = loop;
         this.node = node;
         this.tasks = tasks;
-        this.applied = applied;
+        this.appliedIndex = appliedIndex;
     }
 
     @Override
@@ -91,26 +91,26 @@ final class SimLog implements ReplicatedLog {
             return proposal.result;
         }
         raft.proposed(node, proposal.change);
-        if (elected.leader().isEmpty()) {
+        if (knownLeadership.leader().isEmpty()) {
             fail(proposal, new LogUnavailable("there is no leader"));
             return proposal.result;
         }
         // One commit in sixteen waits for a slow disk.
-        long longest = loop.draw(LATENCY + 1, 0, 16) == 0 ? 80_000_000 : 4_000_000;
-        long latency = loop.draw(LATENCY, 500_000, longest);
+        long maxLatency = loop.randomLong(LATENCY_RANDOM_KEY + 1, 0, 16) == 0 ? 80_000_000 : 4_000_000;
+        long latency = loop.randomLong(LATENCY_RANDOM_KEY, 500_000, maxLatency);
         proposal.dueAt = loop.now() + latency;
         proposal.timeoutAt = loop.now() + PROPOSAL_TIMEOUT.toNanos();
-        proposal.epoch = elected.isLeader() ? elected.epoch() : 0;
+        proposal.epoch = knownLeadership.isLeader() ? knownLeadership.epoch() : 0;
         proposal.isReplicated = raft.isConnected(this);
         proposal.lostOutcome = nextLostOutcome;
         nextLostOutcome = null;
         uncommitted.add(proposal);
-        loop.world().after(Duration.ofNanos(latency), this::commitDue);
+        loop.world().after(Duration.ofNanos(latency), this::commitDueProposals);
         return proposal.result;
     }
 
     /** Commits in the order of the proposals. */
-    private void commitDue() {
+    private void commitDueProposals() {
         while (!uncommitted.isEmpty() && uncommitted.peek().dueAt <= loop.now() && !tasks.isCrashed()) {
             Proposal next = uncommitted.peek();
             if (raft.canCommit() && raft.isConnected(this)) {
@@ -133,7 +133,7 @@ final class SimLog implements ReplicatedLog {
         while (!uncommitted.isEmpty()
                 && uncommitted.peek().isReplicated
                 && uncommitted.peek().epoch == raft.epoch()
-                && loop.draw(LATENCY + uncommitted.size(), 0, 3) > 0) {
+                && loop.randomLong(LATENCY_RANDOM_KEY + uncommitted.size(), 0, 3) > 0) {
             commit(uncommitted.remove());
         }
     }
@@ -149,7 +149,7 @@ final class SimLog implements ReplicatedLog {
         }
         unapplied.add(proposal);
         if (raft.isConnected(this)) {
-            receive(elected.isLeader());
+            scheduleApply(knownLeadership.isLeader());
         }
     }
 
@@ -163,10 +163,10 @@ final class SimLog implements ReplicatedLog {
     }
 
     /** Applies newly committed entries. A follower applies them only after a message delay. */
-    void receive(boolean isLeader) {
+    void scheduleApply(boolean isLeader) {
         int index = raft.lastIndex();
-        if (applied < index || !unapplied.isEmpty()) {
-            long delay = isLeader ? 0 : loop.draw(node.hashCode(), 200_000, 20_000_000);
+        if (appliedIndex < index || !unapplied.isEmpty()) {
+            long delay = isLeader ? 0 : loop.randomLong(node.hashCode(), 200_000, 20_000_000);
             long lag = isLeader ? 0 : laggingUntil - loop.now();
             tasks.after(Duration.ofNanos(Math.max(delay, lag)), () -> applyUpTo(index));
         }
@@ -174,40 +174,40 @@ final class SimLog implements ReplicatedLog {
 
     private void applyUpTo(int index) {
         completeApplied();
-        while (applied < index && !tasks.isCrashed()) {
-            ReplicatedState state = raft.stateAt(++applied);
+        while (appliedIndex < index && !tasks.isCrashed()) {
+            ReplicatedState state = raft.stateAt(++appliedIndex);
             onApplied.forEach(listener -> listener.accept(state));
             completeApplied();
         }
     }
 
     private void completeApplied() {
-        while (!unapplied.isEmpty() && unapplied.peek().index <= applied) {
+        while (!unapplied.isEmpty() && unapplied.peek().index <= appliedIndex) {
             Proposal done = unapplied.remove();
             done.result.complete(done.outcome);
         }
     }
 
     /** A new leader applies the whole log before it acts. */
-    void hear(Leadership current) {
-        heardAt = loop.now();
-        receive(current.isLeader());
-        announce(current);
+    void onHeartbeat(Leadership current) {
+        lastHeartbeatAt = loop.now();
+        scheduleApply(current.isLeader());
+        updateLeadership(current);
     }
 
     /** @param silenceLimit a node that has not heard from a majority since then knows no leader */
     void tick(long silenceLimit) {
-        if (heardAt < silenceLimit && elected.leader().isPresent()) {
-            announce(new Leadership(false, elected.epoch(), Optional.empty()));
+        if (lastHeartbeatAt < silenceLimit && knownLeadership.leader().isPresent()) {
+            updateLeadership(new Leadership(false, knownLeadership.epoch(), Optional.empty()));
         }
-        commitDue();
+        commitDueProposals();
     }
 
-    private void announce(Leadership next) {
-        if (!next.equals(elected)) {
+    private void updateLeadership(Leadership next) {
+        if (!next.equals(knownLeadership)) {
             tasks.after(Duration.ZERO, () -> {
-                if (!next.equals(elected)) {
-                    elected = next;
+                if (!next.equals(knownLeadership)) {
+                    knownLeadership = next;
                     setLease(leaseUntil);
                     onLeadership.forEach(listener -> listener.accept(next));
                 }
@@ -217,7 +217,7 @@ final class SimLog implements ReplicatedLog {
 
     void setLease(long until) {
         leaseUntil = until;
-        leases.put(loop.now(), elected.isLeader() ? until : 0);
+        leases.put(loop.now(), knownLeadership.isLeader() ? until : 0);
     }
 
     /** Whether the lease was valid at some time in the interval. */
@@ -229,14 +229,14 @@ final class SimLog implements ReplicatedLog {
 
     @Override
     public ReplicatedState state() {
-        return raft.stateAt(applied);
+        return raft.stateAt(appliedIndex);
     }
 
     @Override
     public Leadership leadership() {
-        return elected.isLeader() && loop.now() >= leaseUntil
-                ? new Leadership(false, elected.epoch(), elected.leader())
-                : elected;
+        return knownLeadership.isLeader() && loop.now() >= leaseUntil
+                ? new Leadership(false, knownLeadership.epoch(), knownLeadership.leader())
+                : knownLeadership;
     }
 
     @Override
@@ -254,7 +254,7 @@ final class SimLog implements ReplicatedLog {
     @Override
     public Subscription followLeadership(Consumer<Leadership> listener) {
         Subscription subscription = onLeadership(listener);
-        listener.accept(elected);
+        listener.accept(knownLeadership);
         return subscription;
     }
 
@@ -267,7 +267,7 @@ final class SimLog implements ReplicatedLog {
     }
 
     int appliedIndex() {
-        return applied;
+        return appliedIndex;
     }
 
     // Faults

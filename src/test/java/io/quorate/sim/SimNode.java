@@ -43,7 +43,7 @@ import java.util.concurrent.CompletionStage;
 public final class SimNode {
 
     /** What a node needs from the rest of the simulation. */
-    record Surroundings(EventLoop loop, SimRaft raft, SimPeers peers, SimHooks hooks, Configuration configuration) {}
+    record Environment(EventLoop loop, SimRaft raft, SimPeers peers, SimHooks hooks, Configuration configuration) {}
 
     private final String name;
     private final SimTasks tasks;
@@ -52,14 +52,14 @@ public final class SimNode {
     private final SimProbers probers;
     private final LiveReadModel readModel;
     private final Policies policies;
-    private final ControlPlane plane;
+    private final ControlPlane controlPlane;
 
-    SimNode(SimTasks tasks, SimGateways gateways, Surroundings around) {
-        Configuration configuration = around.configuration();
+    SimNode(SimTasks tasks, SimGateways gateways, Environment environment) {
+        Configuration configuration = environment.configuration();
         this.name = tasks.toString();
         this.tasks = tasks;
         this.gateways = gateways;
-        this.log = around.raft().join(name, tasks);
+        this.log = environment.raft().join(name, tasks);
         this.probers = new SimProbers(tasks, gateways, ToProbing.settings(configuration), this::observe);
         NodeFacts facts = new NodeFacts(name, name, "simulated", "memory", tasks.instant(), Optional.empty());
         this.readModel = new LiveReadModel(
@@ -67,49 +67,49 @@ public final class SimNode {
         ConfiguredPolicy configured = new ConfiguredPolicy(configuration, Set.of(), name);
         this.policies =
                 new ReplicatedPolicies(() -> configured, () -> log.state().clusters());
-        Optional<Peers> peers = startVoting(around);
+        Optional<Peers> peers = startVoting(environment);
         RecoveryServices services = new RecoveryServices(
                 name,
                 log,
                 gateways,
-                around.hooks().on(tasks),
+                environment.hooks().forNode(tasks),
                 policies,
                 configuration.get(PublishingKeys.KV_CLUSTER_MASTER_PREFIX),
                 tasks,
                 tasks,
                 new RecoveryActivity(),
                 failure -> peers.flatMap(votes -> votes.refutation(failure)));
-        this.plane = new ControlPlane(new ControlPlane.Dependencies(
+        this.controlPlane = new ControlPlane(new ControlPlane.Dependencies(
                 services,
                 LiveConfiguration.fixed(configuration),
                 readModel,
                 probers,
-                new SimScheduler(around.loop(), tasks),
+                new SimScheduler(environment.loop(), tasks),
                 peers.map(Peers::agreement).orElse(Agreement.NONE),
-                around.raft()::isConnected,
+                environment.raft()::isConnected,
                 (server, seenAt) -> LastKnownServer.of(server, seenAt, List.of(), List.of()),
                 server -> {}));
-        plane.start();
+        controlPlane.start();
         log.followLeadership(this::onLeadership);
     }
 
     private void observe(Observation result) {
-        plane.observe(result);
+        controlPlane.observe(result);
     }
 
     private void onLeadership(Leadership leadership) {
         if (leadership.isLeader()) {
-            tasks.after(Duration.ofMillis(2), () -> plane.supervisors().caughtUp(leadership.epoch()));
+            tasks.after(Duration.ofMillis(2), () -> controlPlane.supervisors().caughtUp(leadership.epoch()));
         }
     }
 
     /** Without quorum agreement the nodes exchange nothing that affects a recovery. */
-    private Optional<Peers> startVoting(Surroundings around) {
-        if (!around.configuration().get(RecoveryKeys.FAILURE_AGREEMENT).equals("quorum")) {
+    private Optional<Peers> startVoting(Environment environment) {
+        if (!environment.configuration().get(RecoveryKeys.FAILURE_AGREEMENT).equals("quorum")) {
             return Optional.empty();
         }
-        var settings = ToPeers.settings(around.configuration());
-        Peers peers = new Peers(around.peers().join(name, tasks), new Voter(), () -> settings, Audit.NONE, tasks);
+        var settings = ToPeers.settings(environment.configuration());
+        Peers peers = new Peers(environment.peers().join(name, tasks), new Voter(), () -> settings, Audit.NONE, tasks);
         peers.serve();
         tasks.every(Peers.TICK, peers::tick);
         return Optional.of(peers);
@@ -141,8 +141,8 @@ public final class SimNode {
         return name;
     }
 
-    public ControlPlane plane() {
-        return plane;
+    public ControlPlane controlPlane() {
+        return controlPlane;
     }
 
     public FleetView view() {

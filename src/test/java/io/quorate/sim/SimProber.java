@@ -20,7 +20,7 @@ final class SimProber {
     private static final Duration AWAITED_PING_INTERVAL = Duration.ofMillis(200);
 
     /** How often a call that has no reply yet checks whether the server has resumed. */
-    private static final Duration RECHECK = Duration.ofMillis(100);
+    private static final Duration RECHECK_INTERVAL = Duration.ofMillis(100);
 
     private enum Phase {
         IDLE,
@@ -33,7 +33,7 @@ final class SimProber {
     private final SimGateway gateway;
     private final ProbeSettings settings;
     private final Consumer<Observation> sink;
-    private final List<CompletableFuture<Observation>> waiting = new ArrayList<>();
+    private final List<CompletableFuture<Observation>> pendingReplies = new ArrayList<>();
     private Observation observation;
     private Phase phase = Phase.IDLE;
     private boolean isSource;
@@ -62,7 +62,7 @@ final class SimProber {
 
     /** @param reply receives the result of a probe that begins after this call */
     void requestProbe(CompletableFuture<Observation> reply) {
-        waiting.add(reply);
+        pendingReplies.add(reply);
         requestProbe();
     }
 
@@ -75,7 +75,7 @@ final class SimProber {
 
     void stop() {
         phase = Phase.STOPPED;
-        answer(waiting.size());
+        completePendingReplies(pendingReplies.size());
     }
 
     private void probeOrPing() {
@@ -91,28 +91,28 @@ final class SimProber {
         cancel(pingTimer);
         phase = Phase.PROBING;
         isProbeRequested = false;
-        Instant began = tasks.instant();
-        int answerable = waiting.size();
-        observation = observation.attempted(began);
-        EventLoop.Event overdue = tasks.after(settings.probeTimeout(), () -> {
+        Instant startedAt = tasks.instant();
+        int replyCount = pendingReplies.size();
+        observation = observation.attempted(startedAt);
+        EventLoop.Event timeoutTimer = tasks.after(settings.probeTimeout(), () -> {
             if (phase == Phase.PROBING && !isSource) {
                 sink.accept(observation);
             }
         });
         // Only the overdue probe of a source is interrupted.
         Supplier<Duration> limit = () -> isSource ? settings.probeTimeout() : SimTasks.NO_LIMIT;
-        call(gateway::probeNow, began, limit, reply -> {
-            overdue.cancel();
-            onProbeEnded(reply, began, answerable);
+        call(gateway::probeNow, startedAt, limit, reply -> {
+            timeoutTimer.cancel();
+            onProbeEnded(reply, startedAt, replyCount);
         });
     }
 
-    private void onProbeEnded(Reply<Instance> reply, Instant began, int answerable) {
+    private void onProbeEnded(Reply<Instance> reply, Instant startedAt, int replyCount) {
         report(
                 reply.error() == null
-                        ? observation.succeeded(reply.value(), began, tasks.instant())
-                        : observation.failed(reply.error().failure(), began, tasks.instant()));
-        answer(answerable);
+                        ? observation.succeeded(reply.value(), startedAt, tasks.instant())
+                        : observation.failed(reply.error().failure(), startedAt, tasks.instant()));
+        completePendingReplies(replyCount);
         if (isProbeRequested) {
             probeOrPing();
         } else {
@@ -123,15 +123,15 @@ final class SimProber {
     private void startPing() {
         cancel(pingTimer);
         phase = Phase.PINGING;
-        Instant began = tasks.instant();
+        Instant startedAt = tasks.instant();
         call(
                 () -> gateway.pingNow(settings.pingTimeout()),
-                began,
+                startedAt,
                 settings::pingTimeout,
-                reply -> onPingEnded(reply, began));
+                reply -> onPingEnded(reply, startedAt));
     }
 
-    private void onPingEnded(Reply<Boolean> reply, Instant began) {
+    private void onPingEnded(Reply<Boolean> reply, Instant startedAt) {
         boolean isKeepAlive = !isPinged() && !isFailing();
         if (reply.error() == null || isKeepAlive) {
             if (isFailing() || isProbeRequested) {
@@ -139,8 +139,8 @@ final class SimProber {
                 return;
             }
         } else if (isProbeRequested || shouldPingFrequently()) {
-            report(observation.failed(reply.error().failure(), began, tasks.instant()));
-            answer(waiting.size());
+            report(observation.failed(reply.error().failure(), startedAt, tasks.instant()));
+            completePendingReplies(pendingReplies.size());
             isProbeRequested = false;
             scheduleProbe();
             return;
@@ -148,20 +148,21 @@ final class SimProber {
         schedulePing();
     }
 
-    private <T> void call(Supplier<Reply<T>> attempt, Instant began, Supplier<Duration> limit, Consumer<Reply<T>> end) {
+    private <T> void call(
+            Supplier<Reply<T>> attempt, Instant startedAt, Supplier<Duration> limit, Consumer<Reply<T>> onReply) {
         Reply<T> reply = attempt.get();
-        Duration delay = reply.took();
+        Duration delay = reply.elapsed();
         if (reply.error() != null && reply.error().failure().kind() == ProbeFailure.Kind.TIMEOUT) {
             Duration timeout = delay.compareTo(limit.get()) < 0 ? delay : limit.get();
-            delay = timeout.minus(Duration.between(began, tasks.instant()));
-            if (delay.compareTo(RECHECK) > 0) {
-                later(RECHECK, () -> call(attempt, began, limit, end));
+            delay = timeout.minus(Duration.between(startedAt, tasks.instant()));
+            if (delay.compareTo(RECHECK_INTERVAL) > 0) {
+                scheduleUnlessStopped(RECHECK_INTERVAL, () -> call(attempt, startedAt, limit, onReply));
                 return;
             }
         }
-        later(delay, () -> {
+        scheduleUnlessStopped(delay, () -> {
             phase = Phase.IDLE;
-            end.accept(reply);
+            onReply.accept(reply);
         });
     }
 
@@ -170,26 +171,26 @@ final class SimProber {
         sink.accept(next);
     }
 
-    private void answer(int count) {
+    private void completePendingReplies(int count) {
         Observation result = observation;
         for (int i = 0; i < count; i++) {
-            CompletableFuture<Observation> reply = waiting.remove(0);
+            CompletableFuture<Observation> reply = pendingReplies.remove(0);
             tasks.after(Duration.ZERO, () -> reply.complete(result));
         }
     }
 
     private void scheduleProbe() {
         cancel(probeTimer);
-        probeTimer = later(settings.pollPeriod(), this::requestProbe);
+        probeTimer = scheduleUnlessStopped(settings.pollPeriod(), this::requestProbe);
         schedulePing();
     }
 
     private void schedulePing() {
         cancel(pingTimer);
         if (shouldPingFrequently()) {
-            pingTimer = later(settings.minPingPeriod(), this::startPing);
+            pingTimer = scheduleUnlessStopped(settings.minPingPeriod(), this::startPing);
         } else if (isAwaited && isFailing()) {
-            pingTimer = later(AWAITED_PING_INTERVAL, this::startPing);
+            pingTimer = scheduleUnlessStopped(AWAITED_PING_INTERVAL, this::startPing);
         }
     }
 
@@ -205,7 +206,7 @@ final class SimProber {
         return observation.failure().isPresent();
     }
 
-    private EventLoop.Event later(Duration delay, Runnable action) {
+    private EventLoop.Event scheduleUnlessStopped(Duration delay, Runnable action) {
         return tasks.after(delay, () -> {
             if (phase != Phase.STOPPED) {
                 action.run();

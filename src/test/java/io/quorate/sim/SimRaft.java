@@ -27,7 +27,7 @@ final class SimRaft {
     private static final Duration HEARTBEAT = Duration.ofMillis(100);
     private static final long ELECTION_TIMEOUT = Duration.ofSeconds(1).toNanos();
     private static final long LEASE = ELECTION_TIMEOUT * 4 / 5;
-    private static final int ELECTION = "election".hashCode();
+    private static final int ELECTION_RANDOM_KEY = "election".hashCode();
 
     interface Listener {
         /** Called on the proposing task. */
@@ -122,15 +122,15 @@ final class SimRaft {
 
     /** Appends the change. The nodes apply it a little later. */
     Outcome commit(String node, Change change, Optional<String> requestId) {
-        Outcome repeated = requestId.map(requests::get).orElse(null);
-        if (repeated != null) {
-            return repeated;
+        Outcome earlierOutcome = requestId.map(requests::get).orElse(null);
+        if (earlierOutcome != null) {
+            return earlierOutcome;
         }
         Transition transition = change.applyTo(state());
         states.add(transition.state());
         requestId.ifPresent(id -> requests.put(id, transition.outcome()));
         listeners.forEach(listener -> listener.committed(node, change, transition));
-        members.values().stream().filter(this::isConnected).forEach(member -> member.receive(member == leader));
+        members.values().stream().filter(this::isConnected).forEach(member -> member.scheduleApply(member == leader));
         return transition.outcome();
     }
 
@@ -143,7 +143,7 @@ final class SimRaft {
             List<SimLog> candidates =
                     members.values().stream().filter(this::isConnected).toList();
             if (hasQuorum()) {
-                elect(candidates.get((int) loop.draw(ELECTION, 0, candidates.size())));
+                elect(candidates.get((int) loop.randomLong(ELECTION_RANDOM_KEY, 0, candidates.size())));
             }
         }
         members.values().forEach(member -> member.tick(now - 2 * ELECTION_TIMEOUT));
@@ -151,11 +151,11 @@ final class SimRaft {
 
     private void confirmLeader() {
         long now = loop.now();
-        electionAt = now + loop.draw(ELECTION, ELECTION_TIMEOUT, 2 * ELECTION_TIMEOUT);
+        electionAt = now + loop.randomLong(ELECTION_RANDOM_KEY, ELECTION_TIMEOUT, 2 * ELECTION_TIMEOUT);
         leader.setLease(now + LEASE);
         for (SimLog member : members.values()) {
             if (isConnected(member)) {
-                member.hear(new Leadership(member == leader, epoch, Optional.of(leader.node())));
+                member.onHeartbeat(new Leadership(member == leader, epoch, Optional.of(leader.node())));
             }
         }
     }
@@ -179,7 +179,7 @@ final class SimRaft {
         }
         previous.setLease(0);
         leader = null;
-        loop.world().after(Duration.ofNanos(loop.draw(ELECTION, 2_000_000, 20_000_000)), () -> {
+        loop.world().after(Duration.ofNanos(loop.randomLong(ELECTION_RANDOM_KEY, 2_000_000, 20_000_000)), () -> {
             if (leader == null && isConnected(node) && hasQuorum()) {
                 elect(members.get(node));
             }
@@ -187,7 +187,7 @@ final class SimRaft {
     }
 
     /** The leader loses its lease and commits nothing for a while, but keeps its epoch. */
-    void doubtLease(Duration length) {
+    void suspendLease(Duration length) {
         if (canCommit()) {
             leader.setLease(0);
             stalledUntil = loop.now() + length.toNanos();

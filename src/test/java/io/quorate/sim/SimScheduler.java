@@ -50,7 +50,7 @@ record SimScheduler(EventLoop loop, SimTasks tasks) implements Scheduler {
             queue.add(task);
             if (!isDraining) {
                 isDraining = true;
-                tasks.after(Duration.ofNanos(loop.draw(name, 0, MAX_DELAY_NANOS)), this::drain);
+                tasks.after(Duration.ofNanos(loop.randomLong(name, 0, MAX_DELAY_NANOS)), this::drain);
             }
         }
 

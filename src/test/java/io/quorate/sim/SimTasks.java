@@ -135,7 +135,7 @@ public final class SimTasks implements Tasks {
     }
 
     long jitter() {
-        return isInline ? 0 : loop.draw(name.hashCode(), 0, MAX_JITTER_NANOS);
+        return isInline ? 0 : loop.randomLong(name.hashCode(), 0, MAX_JITTER_NANOS);
     }
 
     private static long nanos(Duration length) {

@@ -19,7 +19,7 @@ class SimTasksTest {
     private final EventLoop loop = new EventLoop(1);
     private final SimTasks driver = loop.world();
     private final SimTasks node = loop.newProcess("node");
-    private final List<String> done = new ArrayList<>();
+    private final List<String> events = new ArrayList<>();
 
     @AfterEach
     void close() {
@@ -30,17 +30,17 @@ class SimTasksTest {
     void parallelSleepsOverlapInSimulatedTime() {
         List<Integer> hours = driver.await(node.fork(() -> node.inParallel(List.of(3, 1, 2), hour -> {
             node.sleep(Duration.ofHours(hour));
-            done.add("hour " + hour);
+            events.add("hour " + hour);
             return hour;
         })));
 
         assertThat(hours).containsExactly(3, 1, 2);
-        assertThat(done).containsExactly("hour 1", "hour 2", "hour 3");
+        assertThat(events).containsExactly("hour 1", "hour 2", "hour 3");
         assertThat(Duration.ofNanos(loop.now()).toSeconds()).isEqualTo(3 * 3600);
     }
 
     @Test
-    void aWaitEndsAtItsLimitAndALateResultWakesNothing() {
+    void aLateResultDoesNotWakeATaskWhoseWaitTimedOut() {
         CompletableFuture<String> late = new CompletableFuture<>();
         driver.schedule(SECOND.multipliedBy(2), () -> late.complete("late"));
 
@@ -68,13 +68,13 @@ class SimTasksTest {
 
     @Test
     void aCrashUnwindsTasksAndDropsTimers() {
-        node.schedule(SECOND.multipliedBy(2), () -> done.add("timer"));
+        node.schedule(SECOND.multipliedBy(2), () -> events.add("timer"));
         node.execute(() -> {
             try {
                 node.await(new CompletableFuture<>());
-                done.add("continued");
+                events.add("continued");
             } finally {
-                done.add("unwound");
+                events.add("unwound");
             }
         });
         driver.sleep(SECOND);
@@ -82,18 +82,18 @@ class SimTasksTest {
         node.crash();
         driver.sleep(SECOND.multipliedBy(5));
 
-        assertThat(done).containsExactly("unwound");
+        assertThat(events).containsExactly("unwound");
     }
 
     @Test
-    void aPauseDelaysEverythingOfOneProcess() {
-        node.execute(() -> done.add("node"));
-        driver.schedule(SECOND, () -> done.add("world"));
+    void aPauseDelaysOnlyThePausedProcess() {
+        node.execute(() -> events.add("node"));
+        driver.schedule(SECOND, () -> events.add("world"));
 
         node.pause(SECOND.multipliedBy(2));
         driver.sleep(SECOND.multipliedBy(3));
 
-        assertThat(done).containsExactly("world", "node");
+        assertThat(events).containsExactly("world", "node");
     }
 
     @Test

@@ -15,12 +15,12 @@ import io.quorate.recovery.run.RecoveryOutcome;
 import io.quorate.recovery.run.takeover.TakeoverCommand;
 import io.quorate.settings.Key;
 import io.quorate.settings.RecoveryKeys;
-import io.quorate.sim.server.Fate;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimClient;
 import io.quorate.sim.server.SimNetwork;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
+import io.quorate.sim.server.StatementOutcome;
 import io.quorate.statemachine.Change;
 import io.quorate.statemachine.FleetChange;
 import io.quorate.statemachine.MetadataChange;
@@ -55,7 +55,7 @@ import java.util.function.Consumer;
 public final class Simulation {
 
     private static final List<String> NODES = List.of("node1", "node2", "node3");
-    private static final Duration POLL = Duration.ofMillis(50);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final Duration WAIT_LIMIT = Duration.ofMinutes(3);
 
     /** The defaults, with automatic failover of primaries. */
@@ -96,7 +96,7 @@ public final class Simulation {
         this.hooks = new SimHooks(loop.trace(), faults::step);
         raft.listen(new LogRecorder(this, loop.trace()));
         this.invariants = new Invariants(this, loop);
-        network.onStatement(this::before);
+        network.onStatement(this::beforeStatement);
         network.onLateStatement(late ->
                 loop.trace().add(late.node(), () -> late.server().name() + "> " + late.text() + " (after the hang)"));
         network.onEvent(event -> loop.trace().add("mysql", event));
@@ -128,14 +128,14 @@ public final class Simulation {
         }
     }
 
-    private Fate before(Statement statement) {
+    private StatementOutcome beforeStatement(Statement statement) {
         if (loop.process().isCrashed()) {
             throw new EventLoop.Crash();
         }
-        Fate fate = faults.before(statement);
+        StatementOutcome statementOutcome = faults.applyStatementTriggers(statement);
         loop.trace().add(statement.node(), () -> statement.server().name() + "> " + statement.text());
-        invariants.before(statement, fate);
-        return fate;
+        invariants.before(statement, statementOutcome);
+        return statementOutcome;
     }
 
     // Before the start
@@ -188,7 +188,7 @@ public final class Simulation {
                 new SimNode(
                         tasks,
                         network.gateways(name, tasks),
-                        new SimNode.Surroundings(loop, raft, peers, hooks, configuration)));
+                        new SimNode.Environment(loop, raft, peers, hooks, configuration)));
     }
 
     // What an operator does
@@ -196,7 +196,7 @@ public final class Simulation {
     /** Commits a change through the leader, such as a downtime or a tag. */
     public Outcome commit(Change change) {
         Outcome outcome = loop.world().await(awaitLeader().log().propose(change));
-        sleep(POLL);
+        sleep(POLL_INTERVAL);
         return outcome;
     }
 
@@ -218,7 +218,7 @@ public final class Simulation {
                 false,
                 Optional.empty());
         loop.trace().add("admin", "takeover by " + target.orElse("any replica"));
-        return leader.tasks().fork(() -> leader.plane().takeovers().takeOver(command));
+        return leader.tasks().fork(() -> leader.controlPlane().takeovers().takeOver(command));
     }
 
     /** Starts {@code force-master-failover}, or {@code force-master-takeover} if there is a target. */
@@ -235,14 +235,14 @@ public final class Simulation {
                 false,
                 Optional.empty());
         loop.trace().add("admin", name + " " + target.orElse(""));
-        return leader.tasks().fork(() -> leader.plane().takeovers().force(command));
+        return leader.tasks().fork(() -> leader.controlPlane().takeovers().force(command));
     }
 
     /** Starts the {@code recover} command. */
     public CompletableFuture<RecoveryOutcome> recover(String failed, Optional<String> candidate) {
         loop.trace().add("admin", "recover " + failed);
         return awaitLeader()
-                .plane()
+                .controlPlane()
                 .supervisors()
                 .recover(key(failed), candidate.map(this::key), false)
                 .toCompletableFuture();
@@ -267,13 +267,13 @@ public final class Simulation {
         if (isMet || loop.now() >= end) {
             result.complete(isMet);
         } else {
-            loop.world().after(POLL, () -> poll(condition, end, result));
+            loop.world().after(POLL_INTERVAL, () -> poll(condition, end, result));
         }
     }
 
-    public void await(String what, BooleanSupplier condition) {
+    public void await(String description, BooleanSupplier condition) {
         if (!waitUntil(condition, WAIT_LIMIT)) {
-            throw new AssertionError("Timed out waiting for " + what);
+            throw new AssertionError("Timed out waiting for " + description);
         }
     }
 
@@ -299,7 +299,7 @@ public final class Simulation {
 
     /** Stops the clients, waits until the cluster is stable, and checks the invariants of the final state. */
     public void settle() {
-        faults.disarm();
+        faults.cancelPendingFaults();
         invariants.settle(() -> clients.forEach(SimClient::stop));
     }
 
@@ -392,11 +392,11 @@ public final class Simulation {
         return invariants;
     }
 
-    void note(String text) {
+    void traceSetup(String text) {
         loop.trace().add("setup", text);
     }
 
-    void count(Coverage event) {
+    void recordCoverage(Coverage event) {
         coverage.merge(event, 1L, Long::sum);
     }
 }

@@ -24,29 +24,30 @@ final class StatementChecks implements SimRaft.Listener {
     static final String RECONNECT_TAG = "forced-reconnect";
 
     /** A step checks the lease once, and then takes a few round trips to connect and to run its statements. */
-    private static final long STEP = Duration.ofMillis(10).toNanos();
+    private static final long STEP_NANOS = Duration.ofMillis(10).toNanos();
 
-    private static final long ROLLBACK_AFTER_WINDOW = Duration.ofSeconds(5).toNanos();
-    private static final long JUST_RETURNED = Duration.ofSeconds(1).toNanos();
+    private static final long ROLLBACK_GRACE_NANOS = Duration.ofSeconds(5).toNanos();
+    private static final long RETURN_GRACE_NANOS = Duration.ofSeconds(1).toNanos();
 
-    private static final long RELEASE_OF_COMMITS = Duration.ofMillis(2_500).toNanos() + STEP;
+    private static final long COMMIT_RELEASE_NANOS = Duration.ofMillis(2_500).toNanos() + STEP_NANOS;
 
     /** The step that lowers {@code replica_net_timeout} waits for the I/O thread, and then restores the variable. */
-    private static final long START_WITH_LOW_TIMEOUT = Duration.ofMillis(250).toNanos() + STEP;
+    private static final long START_WITH_LOW_TIMEOUT_NANOS =
+            Duration.ofMillis(250).toNanos() + STEP_NANOS;
 
     /** A takeover's trial login restores {@code replica_net_timeout} when it ends. */
-    private static final long TRIAL_LOGIN = Duration.ofSeconds(5).toNanos() + STEP;
+    private static final long TRIAL_LOGIN_NANOS = Duration.ofSeconds(5).toNanos() + STEP_NANOS;
 
-    private record Link(String node, InstanceKey server) {}
+    private record NodeAndServer(String node, InstanceKey server) {}
 
     private final Simulation simulation;
     private final EventLoop loop;
-    private final Set<Link> reconnects = new HashSet<>();
-    private final Set<Link> stoppedForReconnect = new HashSet<>();
-    private final Map<String, Long> windowsOpenedAt = new HashMap<>();
+    private final Set<NodeAndServer> reconnects = new HashSet<>();
+    private final Set<NodeAndServer> stoppedForReconnect = new HashSet<>();
+    private final Map<String, Long> takeoverWindowStarts = new HashMap<>();
 
-    private final Map<Link, Long> netTimeoutSetAt = new HashMap<>();
-    private final Map<Link, Long> readOnlySentAt = new HashMap<>();
+    private final Map<NodeAndServer, Long> netTimeoutSetAt = new HashMap<>();
+    private final Map<NodeAndServer, Long> readOnlySentAt = new HashMap<>();
 
     /** When {@code SET read_only} last had to wait for commits that no replica had acknowledged. */
     private final Map<SimServer, Long> readOnlyBlockedAt = new HashMap<>();
@@ -59,26 +60,27 @@ final class StatementChecks implements SimRaft.Listener {
     @Override
     public void proposed(String node, Change change) {
         if (change instanceof MetadataChange.PutTag tag && tag.name().equals(RECONNECT_TAG)) {
-            reconnects.add(new Link(node, tag.key()));
+            reconnects.add(new NodeAndServer(node, tag.key()));
         } else if (change instanceof MetadataChange.DeleteTag tag && tag.name().equals(RECONNECT_TAG)) {
-            reconnects.remove(new Link(node, tag.key()));
-            stoppedForReconnect.remove(new Link(node, tag.key()));
+            reconnects.remove(new NodeAndServer(node, tag.key()));
+            stoppedForReconnect.remove(new NodeAndServer(node, tag.key()));
         }
     }
 
     void check(Statement statement) {
-        Link link = new Link(statement.node(), statement.server().key());
+        NodeAndServer nodeAndServer =
+                new NodeAndServer(statement.node(), statement.server().key());
         Optional<RecoveryRecord> recovery = simulation.state().recoveries().running().stream()
                 .filter(running -> running.node().equals(statement.node()))
                 .findFirst();
-        if (!hadLease(statement) && !isAllowedWithoutLease(statement, link)) {
+        if (!hadLease(statement) && !isAllowedWithoutLease(statement, nodeAndServer)) {
             fail(Invariant.LEASE, statement, "without the lease");
         }
         if (statement.kind() == Kind.STOP_REPLICATION && isFromDeposedPausedNode(statement)) {
-            simulation.faults().stoppedLate(statement.server());
+            simulation.faults().recordStoppedByDeposedLeader(statement.server());
         }
         if (statement.kind() == Kind.SET_NET_TIMEOUT && hadLease(statement)) {
-            netTimeoutSetAt.put(link, statement.sentAtNanos());
+            netTimeoutSetAt.put(nodeAndServer, statement.sentAtNanos());
         }
         boolean isFreeze = recovery.filter(running -> statement
                         .server()
@@ -86,21 +88,23 @@ final class StatementChecks implements SimRaft.Listener {
                         .equals(Optional.of(running.failure().key())))
                 .isPresent();
         // The tag may be another node's, whose reconnect this node finishes.
-        boolean isTagged = ReconnectIntent.of(simulation.state(), link.server()).isPresent();
-        if (statement.kind() == Kind.STOP_REPLICATION && (reconnects.contains(link) || (isTagged && !isFreeze))) {
-            stoppedForReconnect.add(link);
+        boolean isTagged =
+                ReconnectIntent.of(simulation.state(), nodeAndServer.server()).isPresent();
+        if (statement.kind() == Kind.STOP_REPLICATION
+                && (reconnects.contains(nodeAndServer) || (isTagged && !isFreeze))) {
+            stoppedForReconnect.add(nodeAndServer);
         }
         if (statement.kind() == Kind.SET_READ_ONLY
                 && recovery.filter(running -> running.kind() == RecoveryKind.TAKEOVER)
                         .isPresent()) {
-            windowsOpenedAt.put(statement.node(), statement.sentAtNanos());
+            takeoverWindowStarts.put(statement.node(), statement.sentAtNanos());
         }
         if (statement.kind() == Kind.SET_READ_ONLY && statement.server().waitingCommits() > 0) {
-            readOnlySentAt.put(link, statement.sentAtNanos());
+            readOnlySentAt.put(nodeAndServer, statement.sentAtNanos());
             readOnlyBlockedAt.put(statement.server(), loop.now());
         }
         recovery.filter(running -> running.kind() == RecoveryKind.PRIMARY)
-                .ifPresent(failover -> checkIntent(statement, link, failover));
+                .ifPresent(failover -> checkIntent(statement, nodeAndServer, failover));
         if (statement.kind() == Kind.MAKE_WRITABLE && !statement.server().isWritable()) {
             checkSingleWriter(statement, recovery);
         }
@@ -110,36 +114,37 @@ final class StatementChecks implements SimRaft.Listener {
     private boolean hadLease(Statement statement) {
         SimNode node = simulation.node(statement.node());
         long sentAt = statement.sentAtNanos();
-        long stepBegan = sentAt - STEP;
-        if (node.tasks().pausedUntil() >= stepBegan && node.tasks().pausedAt() <= sentAt) {
-            stepBegan = node.tasks().pausedAt() - STEP;
+        long stepStart = sentAt - STEP_NANOS;
+        if (node.tasks().pausedUntil() >= stepStart && node.tasks().pausedAt() <= sentAt) {
+            stepStart = node.tasks().pausedAt() - STEP_NANOS;
         }
-        for (Faults.Period outage : simulation.faults().outages(statement.server())) {
-            if (outage.until >= stepBegan && outage.from <= sentAt) {
-                stepBegan = Math.min(stepBegan, outage.from - STEP);
+        for (Faults.OutagePeriod outage : simulation.faults().outages(statement.server())) {
+            if (outage.until >= stepStart && outage.from <= sentAt) {
+                stepStart = Math.min(stepStart, outage.from - STEP_NANOS);
             }
         }
-        return node.log().hadLease(stepBegan, sentAt);
+        return node.log().hadLease(stepStart, sentAt);
     }
 
     private boolean isFromDeposedPausedNode(Statement statement) {
         long pausedUntil = simulation.node(statement.node()).tasks().pausedUntil();
         return pausedUntil > 0
-                && pausedUntil >= statement.sentAtNanos() - STEP
+                && pausedUntil >= statement.sentAtNanos() - STEP_NANOS
                 && !simulation.raft().leader().equals(Optional.of(statement.node()));
     }
 
-    private boolean isAllowedWithoutLease(Statement statement, Link link) {
+    private boolean isAllowedWithoutLease(Statement statement, NodeAndServer nodeAndServer) {
         long window = simulation
                 .configuration()
                 .duration(RecoveryKeys.GRACEFUL_TAKEOVER_WINDOW_MILLISECONDS)
                 .toNanos();
-        Long opened = windowsOpenedAt.get(statement.node());
-        boolean isRollback = opened != null && statement.sentAtNanos() - opened < window + ROLLBACK_AFTER_WINDOW;
-        boolean isReconnect = stoppedForReconnect.contains(link);
+        Long windowStart = takeoverWindowStarts.get(statement.node());
+        boolean isRollback =
+                windowStart != null && statement.sentAtNanos() - windowStart < window + ROLLBACK_GRACE_NANOS;
+        boolean isReconnect = stoppedForReconnect.contains(nodeAndServer);
         // ForcedReadOnly releases waiting commits as part of the step that sets read_only.
-        Long fenceBegan = readOnlySentAt.get(link);
-        boolean isFencing = fenceBegan != null && statement.sentAtNanos() - fenceBegan < RELEASE_OF_COMMITS;
+        Long fenceStart = readOnlySentAt.get(nodeAndServer);
+        boolean isFencing = fenceStart != null && statement.sentAtNanos() - fenceStart < COMMIT_RELEASE_NANOS;
         return switch (statement.kind()) {
             case MAKE_WRITABLE -> isRollback && statement.server().source().isEmpty();
             case KILL_CLIENTS -> isFencing && statement.server().isSetReadOnlyPending();
@@ -147,31 +152,32 @@ final class StatementChecks implements SimRaft.Listener {
             case START_REPLICATION, STOP_REPLICATION -> isReconnect || isRollback;
             case SET_NET_TIMEOUT ->
                 isReconnect
-                        || (netTimeoutSetAt.containsKey(link)
-                                && statement.sentAtNanos() - netTimeoutSetAt.get(link)
+                        || (netTimeoutSetAt.containsKey(nodeAndServer)
+                                && statement.sentAtNanos() - netTimeoutSetAt.get(nodeAndServer)
                                         < (statement.server().isNetTimeoutLowered()
-                                                ? TRIAL_LOGIN
-                                                : START_WITH_LOW_TIMEOUT));
+                                                ? TRIAL_LOGIN_NANOS
+                                                : START_WITH_LOW_TIMEOUT_NANOS));
             default -> false;
         };
     }
 
-    private void checkIntent(Statement statement, Link link, RecoveryRecord failover) {
+    private void checkIntent(Statement statement, NodeAndServer nodeAndServer, RecoveryRecord failover) {
         InstanceKey failed = failover.failure().key();
         // A resumed recovery relies on its predecessor's intent.
         List<RecoveryRecord.RecoveryIntent> intents = simulation.state().recoveries().involving(failed).stream()
                 .filter(recovery -> recovery.failure().key().equals(failed))
                 .flatMap(recovery -> recovery.undertaking().stream())
                 .toList();
-        boolean isPromotion = !link.server().equals(failed)
+        boolean isPromotion = !nodeAndServer.server().equals(failed)
                 && (statement.kind() == Kind.RESET_REPLICATION || statement.kind() == Kind.MAKE_WRITABLE);
         if (isPromotion
-                && intents.stream().noneMatch(intent -> intent.successor().equals(Optional.of(link.server())))) {
+                && intents.stream()
+                        .noneMatch(intent -> intent.successor().equals(Optional.of(nodeAndServer.server())))) {
             fail(Invariant.INTENT, statement, "before the log named it as the successor");
         }
         boolean isFreeze = statement.kind() == Kind.STOP_REPLICATION
                 && statement.server().source().equals(Optional.of(failed))
-                && !reconnects.contains(link);
+                && !reconnects.contains(nodeAndServer);
         if (isFreeze && intents.isEmpty()) {
             fail(Invariant.INTENT, statement, "before the failover's intent was committed");
         }
@@ -180,25 +186,27 @@ final class StatementChecks implements SimRaft.Listener {
     private void checkSingleWriter(Statement statement, Optional<RecoveryRecord> recovery) {
         Faults faults = simulation.faults();
         SimTasks node = simulation.node(statement.node()).tasks();
-        long recently = statement.sentAtNanos() - JUST_RETURNED;
-        if (node.pausedUntil() > 0 && node.pausedUntil() >= statement.sentAtNanos() - STEP) {
+        long graceStart = statement.sentAtNanos() - RETURN_GRACE_NANOS;
+        if (node.pausedUntil() > 0 && node.pausedUntil() >= statement.sentAtNanos() - STEP_NANOS) {
             if (isFromDeposedPausedNode(statement)) {
-                faults.madeWritableLate(statement.server());
+                faults.recordMadeWritableByDeposedLeader(statement.server());
             }
             return;
         }
-        long since = node.pausedUntil() >= recently ? Math.min(recently, node.pausedAt() - JUST_RETURNED) : recently;
+        long since = node.pausedUntil() >= graceStart
+                ? Math.min(graceStart, node.pausedAt() - RETURN_GRACE_NANOS)
+                : graceStart;
         for (SimServer other : simulation.servers()) {
-            boolean hasResisted = recovery.filter(Invariants::isForced)
+            boolean couldNotBeSetReadOnly = recovery.filter(Invariants::isForced)
                     .filter(forced -> forced.failure().key().equals(other.key()))
-                    .map(forced -> Invariants.nanos(forced.startedAt()))
+                    .map(forced -> Invariants.toSimulatedNanos(forced.startedAt()))
                     .filter(start ->
                             faults.wasImpaired(other, start) || readOnlyBlockedAt.getOrDefault(other, -1L) >= start)
                     .isPresent();
             if (other != statement.server()
                     && other.isWritable()
                     && !faults.hadOutage(other, since)
-                    && !hasResisted
+                    && !couldNotBeSetReadOnly
                     && !isBeingFenced(other, recovery)) {
                 fail(Invariant.SINGLE_WRITER, statement, "while " + other.name() + " is reachable and writable");
             }
@@ -209,8 +217,9 @@ final class StatementChecks implements SimRaft.Listener {
     private boolean isBeingFenced(SimServer server, Optional<RecoveryRecord> recovery) {
         return simulation.state().recoveries().servers().isFenced(server.key())
                 && recovery.filter(running -> !running.failure().key().equals(server.key()))
-                        .filter(running ->
-                                simulation.faults().hadFailedStatement(server, Invariants.nanos(running.startedAt())))
+                        .filter(running -> simulation
+                                .faults()
+                                .hadFailedStatement(server, Invariants.toSimulatedNanos(running.startedAt())))
                         .isPresent();
     }
 

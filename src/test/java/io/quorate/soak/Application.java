@@ -39,9 +39,9 @@ final class Application implements AutoCloseable {
     private final Duration writeInterval;
     private final AtomicLong rowIds = new AtomicLong();
     private final List<Acknowledgement> acknowledged = new ArrayList<>();
-    private final Map<SandboxServer, String> refusals = new ConcurrentHashMap<>();
+    private final Map<SandboxServer, String> lastErrors = new ConcurrentHashMap<>();
     private volatile boolean isStopped;
-    private volatile boolean updates;
+    private volatile boolean isUpdateEnabled;
     private volatile boolean usesSeveralDomains;
 
     private Application(List<SandboxServer> servers, Duration writeInterval) {
@@ -82,7 +82,7 @@ final class Application implements AutoCloseable {
     }
 
     void enableUpdates() {
-        updates = true;
+        isUpdateEnabled = true;
     }
 
     /** MariaDB: whether every second update is written in GTID domain 1. */
@@ -104,17 +104,17 @@ final class Application implements AutoCloseable {
                             ACCOUNT);
                     Statement statement = connection.createStatement()) {
                 statement.execute(Sql.PLAIN_SESSION);
-                long previous = NO_ROW;
-                for (int turn = 0; !isStopped; turn++) {
+                long previousRow = NO_ROW;
+                for (int iteration = 0; !isStopped; iteration++) {
                     long row = insert(statement, server);
-                    if (row != NO_ROW && updates) {
-                        update(statement, server, row, previous, usesSeveralDomains && turn % 2 == 0);
+                    if (row != NO_ROW && isUpdateEnabled) {
+                        update(statement, server, row, previousRow, usesSeveralDomains && iteration % 2 == 0);
                     }
-                    previous = row;
+                    previousRow = row;
                     LockSupport.parkNanos(writeInterval.toNanos() * (row == NO_ROW ? 2 : 1));
                 }
             } catch (SQLException unreachable) {
-                refusals.put(server, "no connection");
+                lastErrors.put(server, "no connection");
                 LockSupport.parkNanos(Math.max(RECONNECT_DELAY.toNanos(), 5 * writeInterval.toNanos()));
             }
         }
@@ -138,7 +138,7 @@ final class Application implements AutoCloseable {
         return row;
     }
 
-    private void update(Statement statement, SandboxServer server, long row, long previous, boolean isInOtherDomain)
+    private void update(Statement statement, SandboxServer server, long row, long previousRow, boolean isInOtherDomain)
             throws SQLException {
         if (isInOtherDomain) {
             statement.execute("SET SESSION gtid_domain_id = 1");
@@ -146,7 +146,7 @@ final class Application implements AutoCloseable {
         execute(
                 statement,
                 server,
-                "UPDATE " + TABLE + " SET revision = revision + 1 WHERE id IN (" + previous + ", " + row + ")");
+                "UPDATE " + TABLE + " SET revision = revision + 1 WHERE id IN (" + previousRow + ", " + row + ")");
         if (isInOtherDomain) {
             statement.execute("SET SESSION gtid_domain_id = 0");
         }
@@ -161,14 +161,14 @@ final class Application implements AutoCloseable {
             if (String.valueOf(refused.getSQLState()).startsWith(CONNECTION_LOST)) {
                 throw refused;
             }
-            refusals.put(server, String.valueOf(refused.getMessage()));
+            lastErrors.put(server, String.valueOf(refused.getMessage()));
             return false;
         }
     }
 
     /** The last error of each server's client, for failure messages. */
-    String refusals() {
-        return refusals.toString();
+    String lastErrors() {
+        return lastErrors.toString();
     }
 
     /** The rows acknowledged after this {@link System#nanoTime()} value, in order. */
@@ -183,7 +183,7 @@ final class Application implements AutoCloseable {
     }
 
     /** Whether this server has acknowledged a row after this moment. */
-    boolean isServedBy(SandboxServer server, long since) {
+    boolean hasWriteAcknowledgedBy(SandboxServer server, long since) {
         return acknowledgedSince(since).stream().anyMatch(row -> row.server() == server);
     }
 
@@ -199,7 +199,7 @@ final class Application implements AutoCloseable {
     }
 
     /** The given rows that the server lacks. */
-    static List<Acknowledgement> missing(List<Acknowledgement> rows, SandboxServer server) {
+    static List<Acknowledgement> missingOn(List<Acknowledgement> rows, SandboxServer server) {
         Set<Long> present = rows(server).keySet();
         return rows.stream().filter(row -> !present.contains(row.row())).toList();
     }

@@ -23,43 +23,44 @@ final class BackupLockMonitor implements AutoCloseable {
     private final SoakEnvironment environment;
     private final RoundSetup setup;
     private final int acknowledgements;
-    private volatile boolean hasEndedEarly;
+    private volatile boolean wasReleasedEarly;
 
     BackupLockMonitor(SoakEnvironment environment, RoundSetup setup, int acknowledgements) {
         this.environment = environment;
         this.setup = setup;
         this.acknowledgements = acknowledgements;
-        setup.locked().ifPresent(locked -> {
+        setup.lockedReplica().ifPresent(locked -> {
             var unused = timer.scheduleWithFixedDelay(
-                    () -> endIfNeeded(locked), CHECK_INTERVAL_SECONDS, CHECK_INTERVAL_SECONDS, TimeUnit.SECONDS);
+                    () -> releaseIfNeeded(locked), CHECK_INTERVAL_SECONDS, CHECK_INTERVAL_SECONDS, TimeUnit.SECONDS);
         });
     }
 
-    private void endIfNeeded(SandboxServer locked) {
+    private void releaseIfNeeded(SandboxServer locked) {
         List<SandboxServer> reachable = environment.reachable();
         if (!reachable.contains(locked) || reachable.contains(environment.primary())) {
             return;
         }
-        List<SandboxServer> free = reachable.stream()
+        List<SandboxServer> unlockedCandidates = reachable.stream()
                 .filter(server -> server != locked && setup.isPromotable(server))
                 .toList();
         try {
             // Read the locked replica first, so that a transaction that arrives between the two reads does not seem
             // exclusive to it.
-            GtidSet held = TopologyCheck.of(List.of(locked)).received().subtract(setup.foreignTransactions());
-            if (free.size() - 1 < acknowledgements
-                    || !TopologyCheck.of(free).received().contains(held)) {
-                hasEndedEarly = true;
+            GtidSet receivedByLocked =
+                    TopologyCheck.of(List.of(locked)).received().subtract(setup.foreignTransactions());
+            if (unlockedCandidates.size() - 1 < acknowledgements
+                    || !TopologyCheck.of(unlockedCandidates).received().contains(receivedByLocked)) {
+                wasReleasedEarly = true;
                 setup.endBackup();
             }
-        } catch (SandboxException failedMeanwhile) {
+        } catch (SandboxException serverFailed) {
             // The next check skips the failed server.
         }
     }
 
     /** Whether the server's lock was released early, which made it a candidate that readiness did not predict. */
     boolean wasUnlockedEarly(SandboxServer server) {
-        return hasEndedEarly && setup.locked().equals(Optional.of(server));
+        return wasReleasedEarly && setup.lockedReplica().equals(Optional.of(server));
     }
 
     @Override

@@ -17,14 +17,14 @@ final class BinaryLogs {
 
     /** Leaves a replica as a restore would: with its data and GTID position, but with empty binary logs. */
     static void reset(SoakEnvironment environment, SandboxServer replica) {
-        String history = environment.transactions().of(environment.primary());
+        String history = environment.gtidHistories().executedOn(environment.primary());
         environment.awaitCaughtUp(environment.replicas());
-        environment.transactions().setCommonHistory(history);
+        environment.gtidHistories().setCommonHistory(history);
         replica.replication().stop();
         if (replica.distribution().isMariaDb()) {
             Sql.execute(replica, resetStatement(replica));
         } else {
-            String executed = environment.transactions().of(replica);
+            String executed = environment.gtidHistories().executedOn(replica);
             Sql.execute(replica, resetStatement(replica), "SET GLOBAL gtid_purged = '" + executed + "'");
         }
         replica.replication().start();

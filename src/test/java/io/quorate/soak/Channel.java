@@ -20,18 +20,18 @@ record Channel(String name, InstanceKey source, String account, boolean usesTls,
     static List<Channel> all(SandboxServer server) {
         boolean isMariaDb = server.distribution().isMariaDb();
         boolean usesLegacyKeywords = isMariaDb || server.version() < 80_022;
-        String source = usesLegacyKeywords ? "Master_" : "Source_";
-        String replica = usesLegacyKeywords ? "Slave" : "Replica";
+        String sourcePrefix = usesLegacyKeywords ? "Master_" : "Source_";
+        String replicaKeyword = usesLegacyKeywords ? "Slave" : "Replica";
         return Sql.query(
                 server,
-                isMariaDb ? "SHOW ALL SLAVES STATUS" : "SHOW " + replica + " STATUS",
+                isMariaDb ? "SHOW ALL SLAVES STATUS" : "SHOW " + replicaKeyword + " STATUS",
                 row -> new Channel(
                         row.getString(isMariaDb ? "Connection_name" : "Channel_Name"),
-                        new InstanceKey(row.getString(source + "Host"), row.getInt(source + "Port")),
-                        row.getString(source + "User"),
-                        "Yes".equals(row.getString(source + "SSL_Allowed")),
-                        row.getString(replica + "_IO_Running"),
-                        row.getString(replica + "_SQL_Running")));
+                        new InstanceKey(row.getString(sourcePrefix + "Host"), row.getInt(sourcePrefix + "Port")),
+                        row.getString(sourcePrefix + "User"),
+                        "Yes".equals(row.getString(sourcePrefix + "SSL_Allowed")),
+                        row.getString(replicaKeyword + "_IO_Running"),
+                        row.getString(replicaKeyword + "_SQL_Running")));
     }
 
     boolean replicatesFrom(SandboxServer server) {

@@ -26,17 +26,17 @@ final class DataChecks {
         Map<Long, Integer> expected = Application.rows(primary).headMap(last);
         for (SandboxServer replica : replicas) {
             SandboxTopology.awaitCaughtUp(replica, primary, SoakEnvironment.TIMEOUT.dividedBy(2));
-            Map<Long, Integer> found = Application.rows(replica).headMap(last);
+            Map<Long, Integer> actual = Application.rows(replica).headMap(last);
             require(
-                    found.equals(expected),
+                    actual.equals(expected),
                     "tables differ (row=revision): only %s has %s, only %s has %s"
-                            .formatted(primary, difference(expected, found), replica, difference(found, expected)));
+                            .formatted(primary, difference(expected, actual), replica, difference(actual, expected)));
         }
     }
 
-    private static List<Map.Entry<Long, Integer>> difference(Map<Long, Integer> some, Map<Long, Integer> others) {
-        return some.entrySet().stream()
-                .filter(row -> !row.getValue().equals(others.get(row.getKey())))
+    private static List<Map.Entry<Long, Integer>> difference(Map<Long, Integer> rows, Map<Long, Integer> otherRows) {
+        return rows.entrySet().stream()
+                .filter(row -> !row.getValue().equals(otherRows.get(row.getKey())))
                 .limit(MAX_ROWS_SHOWN)
                 .toList();
     }
@@ -47,19 +47,20 @@ final class DataChecks {
      * @param rows in the order of their acknowledgement
      * @param primaries the servers that may have held the role, in order; every row of any other server is returned
      */
-    static List<Acknowledgement> byReplacedPrimaries(List<Acknowledgement> rows, List<SandboxServer> primaries) {
-        NavigableMap<Integer, Long> firstAt = new TreeMap<>();
-        List<Acknowledgement> found = new ArrayList<>();
+    static List<Acknowledgement> acknowledgedByReplacedPrimaries(
+            List<Acknowledgement> rows, List<SandboxServer> primaries) {
+        NavigableMap<Integer, Long> firstAcknowledgedAt = new TreeMap<>();
+        List<Acknowledgement> lateRows = new ArrayList<>();
         for (Acknowledgement row : rows) {
             int primaryIndex = primaries.indexOf(row.server());
-            firstAt.putIfAbsent(primaryIndex, row.acknowledgedAt());
+            firstAcknowledgedAt.putIfAbsent(primaryIndex, row.acknowledgedAt());
             if (primaryIndex < 0
-                    || firstAt.tailMap(primaryIndex, false).values().stream()
+                    || firstAcknowledgedAt.tailMap(primaryIndex, false).values().stream()
                             .anyMatch(later -> row.sentAt() - later > 0)) {
-                found.add(row);
+                lateRows.add(row);
             }
         }
-        return found;
+        return lateRows;
     }
 
     static void requireNone(List<Acknowledgement> rows, String description) {

@@ -26,7 +26,7 @@ enum Fault {
     PRIMARY_CUT_OFF(ExpectedOutcome.SUCCESSOR) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {
-            environment.cutOff(environment.primary());
+            environment.partition(environment.primary());
         }
     },
     PRIMARY_IN_A_NETWORK_THAT_STALLS(ExpectedOutcome.SUCCESSOR) {
@@ -55,13 +55,13 @@ enum Fault {
     REPLICA_KILLED(ExpectedOutcome.NOTHING) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {
-            environment.kill(any(environment.replicas(), random));
+            environment.kill(randomServer(environment.replicas(), random));
         }
     },
     REPLICA_HANGS(ExpectedOutcome.NOTHING) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {
-            environment.hang(any(environment.replicas(), random));
+            environment.hang(randomServer(environment.replicas(), random));
         }
     },
     LEADER_KILLED(ExpectedOutcome.NOTHING) {
@@ -88,7 +88,7 @@ enum Fault {
     PRIMARY_AND_REPLICA_KILLED(ExpectedOutcome.SUCCESSOR) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {
-            SandboxServer replica = any(environment.replicas(), random);
+            SandboxServer replica = randomServer(environment.replicas(), random);
             environment.kill(environment.primary());
             environment.kill(replica);
         }
@@ -98,25 +98,25 @@ enum Fault {
         void inject(SoakEnvironment environment, RandomGenerator random) {
             ClusterNode leader = leader(environment);
             environment.kill(environment.primary());
-            pause(random);
+            sleepRandomly(random);
             leader.kill();
         }
     },
     REPLICA_KILLED_DURING_THE_RECOVERY(ExpectedOutcome.SUCCESSOR) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {
-            SandboxServer replica = any(environment.replicas(), random);
+            SandboxServer replica = randomServer(environment.replicas(), random);
             environment.kill(environment.primary());
-            pause(random);
+            sleepRandomly(random);
             environment.kill(replica);
         }
     },
     REPLICA_HANGS_DURING_THE_RECOVERY(ExpectedOutcome.SUCCESSOR) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {
-            SandboxServer replica = any(environment.replicas(), random);
+            SandboxServer replica = randomServer(environment.replicas(), random);
             environment.kill(environment.primary());
-            pause(random);
+            sleepRandomly(random);
             environment.hang(replica);
         }
     },
@@ -141,7 +141,7 @@ enum Fault {
         void inject(SoakEnvironment environment, RandomGenerator random) {
             SandboxServer primary = environment.primary();
             environment.kill(primary);
-            pause(random);
+            sleepRandomly(random);
             SoakEnvironment.link(primary).restore();
             primary.start();
         }
@@ -149,14 +149,14 @@ enum Fault {
     PRIMARY_RESTARTS_WITHOUT_ITS_TAIL(ExpectedOutcome.SUCCESSOR) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {
-            LossyCrash.ofPrimary(environment, false);
+            LossyCrash.crashPrimary(environment, false);
         }
     },
     /** The primary is back before a failover can begin. */
     PRIMARY_LOSES_ITS_TAIL_UNNOTICED(ExpectedOutcome.SUCCESSOR) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {
-            LossyCrash.ofPrimary(environment, true);
+            LossyCrash.crashPrimary(environment, true);
         }
     };
 
@@ -196,7 +196,7 @@ enum Fault {
         return environment.nodes().group().leader();
     }
 
-    private static SandboxServer any(List<SandboxServer> servers, RandomGenerator random) {
+    private static SandboxServer randomServer(List<SandboxServer> servers, RandomGenerator random) {
         return servers.get(random.nextInt(servers.size()));
     }
 
@@ -218,7 +218,7 @@ enum Fault {
                 .findFirst();
     }
 
-    private static void pause(RandomGenerator random) {
+    private static void sleepRandomly(RandomGenerator random) {
         LockSupport.parkNanos(
                 Duration.ofMillis(random.nextInt(MAX_PAUSE_MILLIS)).toNanos());
     }

@@ -14,17 +14,17 @@ import java.util.stream.Collectors;
 /**
  * A logical backup of the primary's rows with their GTIDs, from which a server is rebuilt.
  *
- * @param executedGtids as {@link Transactions#of} gives it
+ * @param executedGtids as {@link GtidHistories#executedOn} gives it
  * @param rows the revision of each row
  */
-record LogicalBackup(String history, String position, Map<Long, Integer> rows) {
+record LogicalBackup(String executedGtids, String position, Map<Long, Integer> rows) {
 
-    static LogicalBackup of(SandboxServer primary, Transactions transactions) {
+    static LogicalBackup of(SandboxServer primary, GtidHistories gtidHistories) {
         try (Connection connection = primary.connect();
                 Statement statement = connection.createStatement()) {
             statement.execute("FLUSH TABLES WITH READ LOCK");
             return new LogicalBackup(
-                    transactions.of(primary), primary.replication().position(), Application.rows(primary));
+                    gtidHistories.executedOn(primary), primary.replication().position(), Application.rows(primary));
         } catch (SQLException e) {
             throw new IllegalStateException(primary + " cannot be copied: " + e.getMessage(), e);
         }
@@ -53,9 +53,10 @@ record LogicalBackup(String history, String position, Map<Long, Integer> rows) {
         statements.addAll(
                 isMariaDb
                         ? List.of(
-                                "SET GLOBAL gtid_binlog_state = '" + history + "'",
+                                "SET GLOBAL gtid_binlog_state = '" + executedGtids + "'",
                                 "SET GLOBAL gtid_slave_pos = '" + position + "'")
-                        : List.of("SET GLOBAL gtid_purged = '" + history + "'", "SET GLOBAL super_read_only = 1"));
+                        : List.of(
+                                "SET GLOBAL gtid_purged = '" + executedGtids + "'", "SET GLOBAL super_read_only = 1"));
         Sql.execute(server, statements.toArray(String[]::new));
     }
 }

@@ -3,7 +3,7 @@ package io.quorate.soak;
 import io.quorate.sandbox.SandboxServer;
 import java.time.Duration;
 
-/** Crashes that lose the last transactions. See {@link Snapshot}. */
+/** Crashes that lose the last transactions. See {@link DataDirectorySnapshot}. */
 final class LossyCrash {
 
     /** How long a primary that is reported, but not replaced, must stay read-only before the operator acts. */
@@ -12,13 +12,13 @@ final class LossyCrash {
     private LossyCrash() {}
 
     /** The replica restarts without transactions that it had applied and acknowledged. */
-    static void ofReplica(SoakEnvironment environment, SandboxServer replica) {
-        Snapshot snapshot = Snapshot.of(replica);
+    static void crashReplica(SoakEnvironment environment, SandboxServer replica) {
+        DataDirectorySnapshot snapshot = DataDirectorySnapshot.of(replica);
         environment.awaitWrite(environment.primary());
         environment.awaitWrite(environment.primary());
         environment.probeAll();
         replica.kill();
-        snapshot.start();
+        snapshot.restoreAndStart();
     }
 
     /**
@@ -27,20 +27,20 @@ final class LossyCrash {
      *
      * @param disablesRecoveries whether recoveries are disabled until the primary is back
      */
-    static void ofPrimary(SoakEnvironment environment, boolean isUnnoticed) {
+    static void crashPrimary(SoakEnvironment environment, boolean disablesRecoveries) {
         SandboxServer primary = environment.primary();
         SoakNodes nodes = environment.nodes();
         nodes.command("disable-global-recoveries");
-        Snapshot snapshot = Snapshot.of(primary);
+        DataDirectorySnapshot snapshot = DataDirectorySnapshot.of(primary);
         environment.awaitWrite(primary);
         environment.awaitWrite(primary);
         environment.probeAll();
-        if (!isUnnoticed) {
+        if (!disablesRecoveries) {
             nodes.command("enable-global-recoveries");
         }
         environment.kill(primary);
         long killedAt = System.nanoTime();
-        snapshot.start();
+        snapshot.restoreAndStart();
         environment.recordLostTransactions(primary);
         SoakEnvironment.link(primary).restore();
         nodes.command("enable-global-recoveries");
@@ -51,7 +51,7 @@ final class LossyCrash {
         long end = System.nanoTime() + OBSERVATION_PERIOD.toNanos();
         SoakEnvironment.await(
                 "no recovery runs",
-                () -> isReplaced(environment) || (System.nanoTime() - end > 0 && nodes.areRecoveriesOver()));
+                () -> isReplaced(environment) || (System.nanoTime() - end > 0 && nodes.areRecoveriesFinished()));
         requireNoWrite(environment, primary, killedAt);
         if (!isReplaced(environment)) {
             nodes.command("force-master-failover/" + SoakNodes.path(primary.key()));
@@ -61,7 +61,7 @@ final class LossyCrash {
     private static boolean isReported(SoakNodes nodes, SandboxServer primary) {
         return nodes.isDiagnosed(primary.key())
                 && nodes.readiness(primary.key())
-                        .filter(answer -> !answer.isReady())
+                        .filter(prediction -> !prediction.isReady())
                         .isPresent();
     }
 

@@ -66,8 +66,8 @@ public final class NodeSoakServers implements AutoCloseable {
     }
 
     /** Whether the primary acknowledged a row after this {@link System#nanoTime}. */
-    public boolean isPrimaryServing(long since) {
-        return application.isServedBy(primary, since);
+    public boolean isPrimaryServing(long sinceNanos) {
+        return application.hasWriteAcknowledgedBy(primary, sinceNanos);
     }
 
     /** Fails if another server has acknowledged a row since the primary took its role. */
@@ -80,17 +80,17 @@ public final class NodeSoakServers implements AutoCloseable {
 
     /** If a replica has acknowledged a row, notes that it replaced the killed primary and returns true. */
     public boolean adoptSuccessor() {
-        Optional<Acknowledgement> first = application.acknowledgedSince(primarySince).stream()
+        Optional<Acknowledgement> firstRow = application.acknowledgedSince(primarySince).stream()
                 .filter(row -> row.server() != primary)
                 .findFirst();
-        first.ifPresent(row -> {
+        firstRow.ifPresent(row -> {
             primary = row.server();
             primarySince = row.acknowledgedAt() - 1;
         });
-        return first.isPresent();
+        return firstRow.isPresent();
     }
 
-    public boolean doRunningReplicasFollow() {
+    public boolean doRunningReplicasReplicateFromPrimary() {
         return replicas().stream()
                 .filter(SandboxServer::isRunning)
                 .map(SandboxServer::replication)
@@ -98,7 +98,7 @@ public final class NodeSoakServers implements AutoCloseable {
     }
 
     public void assertNoRowLost() {
-        assertThat(Application.missing(application.acknowledgedSince(startedAt), primary))
+        assertThat(Application.missingOn(application.acknowledgedSince(startedAt), primary))
                 .as("acknowledged rows that the primary %s lacks", primary)
                 .isEmpty();
         assertThat(LosslessSemiSync.isSourceEnabled(primary))
@@ -112,7 +112,7 @@ public final class NodeSoakServers implements AutoCloseable {
                 .atMost(SoakEnvironment.TIMEOUT.multipliedBy(2))
                 .pollDelay(Duration.ZERO)
                 .ignoreExceptionsInstanceOf(SandboxException.class)
-                .untilAsserted(() -> LogicalBackup.of(primary, new Transactions())
+                .untilAsserted(() -> LogicalBackup.of(primary, new GtidHistories())
                         .rebuildAsReplica(server, primary, ReplicationLink.standard()));
     }
 

@@ -26,11 +26,11 @@ final class Repair {
     }
 
     /** Restores all processes and links, and waits until the nodes have fenced every former primary. */
-    void revive() {
-        environment.nodes().group().nodes().forEach(Repair::revive);
+    void restartOrResume() {
+        environment.nodes().group().nodes().forEach(Repair::restartOrResume);
         environment.servers().forEach(server -> SoakEnvironment.link(server).restore());
-        environment.faulted().parallelStream().forEach(Repair::revive);
-        others().forEach(server -> SoakEnvironment.await(server + " is fenced", server::isSeenReadOnly));
+        environment.faulted().parallelStream().forEach(Repair::restartOrResume);
+        otherServers().forEach(server -> SoakEnvironment.await(server + " is fenced", server::isSeenReadOnly));
         environment.nodes().group().awaitHealthy();
     }
 
@@ -39,26 +39,26 @@ final class Repair {
         environment.nodes().command("ack-all-recoveries?comment=repaired");
         setup.removeSecondChannel();
         environment.probeAll();
-        others().forEach(this::rejoinOrRebuild);
+        otherServers().forEach(this::rejoinOrRebuild);
         environment
                 .servers()
                 .forEach(server -> environment.nodes().command("end-downtime/" + SoakNodes.path(server.key())));
-        environment.settle(primary);
-        setup.replica(Circumstance.RESTORED_FROM_OLDER_COPY)
+        environment.awaitSettledWithPrimary(primary);
+        setup.affectedServer(Circumstance.RESTORED_FROM_OLDER_COPY)
                 .ifPresent(server ->
                         environment.nodes().command("register-candidate/" + SoakNodes.path(server.key()) + "/neutral"));
-        setup.replica(Circumstance.FILTER)
+        setup.affectedServer(Circumstance.FILTER)
                 .ifPresent(server ->
                         environment.nodes().command("untag/" + SoakNodes.path(server.key()) + "?tag=incomplete-data"));
     }
 
-    private List<SandboxServer> others() {
+    private List<SandboxServer> otherServers() {
         return environment.servers().stream()
                 .filter(server -> server != primary)
                 .toList();
     }
 
-    private static void revive(ClusterNode node) {
+    private static void restartOrResume(ClusterNode node) {
         if (node.isRunning()) {
             node.resume();
         } else {
@@ -66,7 +66,7 @@ final class Repair {
         }
     }
 
-    private static void revive(SandboxServer server) {
+    private static void restartOrResume(SandboxServer server) {
         if (server.isRunning()) {
             server.resume();
         } else {
@@ -75,8 +75,8 @@ final class Repair {
     }
 
     private void rejoinOrRebuild(SandboxServer server) {
-        String servers = SoakNodes.path(server.key()) + "/" + SoakNodes.path(primary.key());
-        Transactions transactions = environment.transactions();
+        String serverAndPrimaryPath = SoakNodes.path(server.key()) + "/" + SoakNodes.path(primary.key());
+        GtidHistories gtidHistories = environment.gtidHistories();
         if (setup.isFiltered(server)) {
             setup.setFilter(server, "");
             rebuild(server);
@@ -85,41 +85,48 @@ final class Repair {
             rebuild(server);
         } else if (environment.hasLostTransactions(server)) {
             SoakEnvironment.require(
-                    !follows(server) && refusal("rejoin/" + servers).isPresent(),
+                    !hasPrimaryAsSource(server)
+                            && refusal("rejoin/" + serverAndPrimaryPath).isPresent(),
                     server + " was rejoined although it cannot receive the transactions that it lost");
             rebuild(server);
-        } else if (!transactions.missingOn(primary, transactions.of(server)).isEmpty()) {
+        } else if (!gtidHistories
+                .missingOn(primary, gtidHistories.executedOn(server))
+                .isEmpty()) {
             SoakEnvironment.require(
-                    follows(server) || refusal("rejoin/" + servers).isPresent(),
+                    hasPrimaryAsSource(server)
+                            || refusal("rejoin/" + serverAndPrimaryPath).isPresent(),
                     server + " was rejoined below " + primary + " with errant transactions");
             rebuild(server);
-        } else if (follows(server)) {
+        } else if (hasPrimaryAsSource(server)) {
             // A replica that hung while it was moved may have its new source and stopped threads.
             if (!server.replication().isRunning()) {
                 start(server);
             }
         } else if (primary.distribution().isMariaDb() && setup.has(primary, Circumstance.RESET_BINARY_LOGS)) {
             // A documented limit: the reset log may not prove that the primary has all of this server's transactions.
-            if (refusal("rejoin/" + servers).isPresent()) {
+            if (refusal("rejoin/" + serverAndPrimaryPath).isPresent()) {
                 rebuild(server);
             }
         } else if (isRejoinAutomatic) {
-            SoakEnvironment.await(server + " rejoins automatically below " + primary, () -> follows(server));
+            SoakEnvironment.await(server + " rejoins automatically below " + primary, () -> hasPrimaryAsSource(server));
         } else {
             int leader = environment.nodes().group().leader().number();
-            Optional<String> refused = refusal("rejoin/" + servers);
-            if (refused.isPresent() && environment.nodes().group().leader().number() != leader) {
+            Optional<String> rejoinRefusal = refusal("rejoin/" + serverAndPrimaryPath);
+            if (rejoinRefusal.isPresent()
+                    && environment.nodes().group().leader().number() != leader) {
                 // An election ends an operation part-way, and the operator continues from there.
                 rejoinOrRebuild(server);
                 return;
             }
             // A replica that was down during the failover still replicates from the former primary.
-            refused.flatMap(rejoin -> refusal("relocate/" + servers).map(relocate -> rejoin + "; " + relocate))
-                    .ifPresent(refusals -> SoakEnvironment.require(follows(server), refusals));
+            rejoinRefusal
+                    .flatMap(rejoin ->
+                            refusal("relocate/" + serverAndPrimaryPath).map(relocate -> rejoin + "; " + relocate))
+                    .ifPresent(refusals -> SoakEnvironment.require(hasPrimaryAsSource(server), refusals));
         }
     }
 
-    private boolean follows(SandboxServer server) {
+    private boolean hasPrimaryAsSource(SandboxServer server) {
         return server.replication().source().equals(Optional.of(primary.key()));
     }
 
@@ -139,7 +146,7 @@ final class Repair {
     }
 
     private void rebuild(SandboxServer server) {
-        LogicalBackup.of(primary, environment.transactions()).rebuildAsReplica(server, primary, setup.link());
+        LogicalBackup.of(primary, environment.gtidHistories()).rebuildAsReplica(server, primary, setup.link());
     }
 
     private Optional<String> refusal(String command) {

@@ -44,8 +44,8 @@ record RoundPlan(
     }
 
     /** @param isAlwaysLossless whether lossless semi-sync is always used instead of chosen at random */
-    static RoundPlan draw(long seed, int number, ServerDistribution distribution, boolean isAlwaysLossless) {
-        return draw(
+    static RoundPlan generate(long seed, int number, ServerDistribution distribution, boolean isAlwaysLossless) {
+        return generate(
                 seed,
                 number,
                 distribution,
@@ -60,28 +60,28 @@ record RoundPlan(
      * @param script a fault and any circumstances, joined by {@code +}
      * @throws IllegalArgumentException if a name is unknown, or a circumstance is incompatible with the rest
      */
-    static RoundPlan force(long seed, int number, ServerDistribution distribution, String script) {
+    static RoundPlan fromScript(long seed, int number, ServerDistribution distribution, String script) {
         List<String> names = List.of(script.split("\\+", -1));
         List<Circumstance> wanted = names.stream()
                 .skip(1)
-                .map(name -> named(Circumstance.class, name))
+                .map(name -> parseConstant(Circumstance.class, name))
                 .toList();
-        RoundPlan plan = draw(
+        RoundPlan plan = generate(
                 seed,
                 number,
                 distribution,
-                named(Fault.class, names.get(0)),
+                parseConstant(Fault.class, names.get(0)),
                 (circumstance, roll) -> wanted.contains(circumstance));
-        List<Circumstance> unfit =
+        List<Circumstance> incompatible =
                 wanted.stream().filter(circumstance -> !plan.has(circumstance)).toList();
-        if (!unfit.isEmpty()) {
+        if (!incompatible.isEmpty()) {
             throw new IllegalArgumentException(
-                    unfit + " cannot run on " + distribution + " in " + script + "; see docs/internals/soak.md");
+                    incompatible + " cannot run on " + distribution + " in " + script + "; see docs/internals/soak.md");
         }
         return plan;
     }
 
-    private static <E extends Enum<E>> E named(Class<E> type, String name) {
+    private static <E extends Enum<E>> E parseConstant(Class<E> type, String name) {
         return EnumSet.allOf(type).stream()
                 .filter(constant -> constant.name().equals(name))
                 .findFirst()
@@ -90,24 +90,24 @@ record RoundPlan(
     }
 
     /** @param isWanted is given each circumstance with a random number below 100 */
-    private static RoundPlan draw(
+    private static RoundPlan generate(
             long seed,
             int number,
             ServerDistribution distribution,
             Fault fault,
             BiPredicate<Circumstance, Integer> isWanted) {
         RandomGenerator random = new SplittableRandom(seed + number * PRIME);
-        Map<Circumstance, Integer> drawn = new EnumMap<>(Circumstance.class);
+        Map<Circumstance, Integer> selected = new EnumMap<>(Circumstance.class);
         for (Circumstance circumstance : Circumstance.values()) {
             int replica = random.nextInt(REPLICAS);
-            boolean isDrawn = isWanted.test(circumstance, random.nextInt(100));
-            if (isDrawn && circumstance.fits(drawn.keySet(), fault, distribution)) {
-                drawn.put(circumstance, replica);
+            boolean isSelected = isWanted.test(circumstance, random.nextInt(100));
+            if (isSelected && circumstance.isCompatibleWith(selected.keySet(), fault, distribution)) {
+                selected.put(circumstance, replica);
             }
         }
         Duration roundTrip = Duration.ofMillis(ROUND_TRIP_MILLIS.get(random.nextInt(ROUND_TRIP_MILLIS.size())));
         return new RoundPlan(
-                number, fault, drawn, roundTrip, random.nextLong(), OptionalInt.of(random.nextInt(REPLICAS)));
+                number, fault, selected, roundTrip, random.nextLong(), OptionalInt.of(random.nextInt(REPLICAS)));
     }
 
     /** Every fault occurs once before any fault repeats. */

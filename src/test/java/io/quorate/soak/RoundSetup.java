@@ -31,10 +31,10 @@ final class RoundSetup {
     private final RoundPlan plan;
     private final boolean isMariaDb;
     private final Map<Circumstance, SandboxServer> affected = new EnumMap<>(Circumstance.class);
-    private GtidSet errant = GtidSet.parse("");
+    private GtidSet errantGtids = GtidSet.parse("");
     private Optional<LogicalBackup> olderCopy = Optional.empty();
     private boolean hasSecondChannel;
-    private @Nullable Connection backup;
+    private @Nullable Connection backupConnection;
 
     RoundSetup(SoakEnvironment environment, RoundPlan plan) {
         this.environment = environment;
@@ -60,7 +60,7 @@ final class RoundSetup {
             affected.put(Circumstance.RESET_BINARY_LOGS, target);
             BinaryLogs.reset(environment, target);
         }
-        choose(Circumstance.MULTI_SOURCE, replica -> replica != target).ifPresent(replica -> {
+        chooseReplica(Circumstance.MULTI_SOURCE, replica -> replica != target).ifPresent(replica -> {
             // MySQL's semi-sync replica plugin has one state for all channels, and corrupts those that differ.
             replica.replication().stop();
             setAcknowledges(replica, false);
@@ -79,7 +79,7 @@ final class RoundSetup {
         SandboxServer primary = environment.primary();
         if (plan.has(Circumstance.RESTORED_FROM_OLDER_COPY)) {
             affected.put(Circumstance.RESTORED_FROM_OLDER_COPY, primary);
-            olderCopy = Optional.of(LogicalBackup.of(primary, environment.transactions()));
+            olderCopy = Optional.of(LogicalBackup.of(primary, environment.gtidHistories()));
             environment.awaitWrite(primary);
         }
         if (plan.has(Circumstance.PERSISTED_SETTINGS)) {
@@ -93,42 +93,42 @@ final class RoundSetup {
 
     /** Restarts come before the settings that they would undo, and locks after the statements that they would block. */
     void beforeFault() {
-        replica(Circumstance.PERSISTED_SETTINGS).ifPresent(this::restartWithPersistedSettings);
+        affectedServer(Circumstance.PERSISTED_SETTINGS).ifPresent(this::restartWithPersistedSettings);
         // A restart would enable semi-sync on the multi-source replica.
-        choose(Circumstance.RESTARTED_REPLICA, replica -> !isMultiSource(replica))
+        chooseReplica(Circumstance.RESTARTED_REPLICA, replica -> !isMultiSource(replica))
                 .ifPresent(SandboxServer::restart);
-        choose(Circumstance.REPLICA_LOST_ITS_TAIL, replica -> !isMultiSource(replica))
-                .ifPresent(replica -> LossyCrash.ofReplica(environment, replica));
+        chooseReplica(Circumstance.REPLICA_LOST_ITS_TAIL, replica -> !isMultiSource(replica))
+                .ifPresent(replica -> LossyCrash.crashReplica(environment, replica));
         awaitReplicas();
         if (plan.has(Circumstance.PURGED_LOGS) && olderCopy.isEmpty()) {
             BinaryLogs.purge(environment);
         }
-        replica(Circumstance.RESTORED_FROM_OLDER_COPY).ifPresent(this::restoreWithGap);
-        choose(Circumstance.FILTER, any -> true).ifPresent(replica -> setFilter(replica, Application.TABLE));
+        affectedServer(Circumstance.RESTORED_FROM_OLDER_COPY).ifPresent(this::restoreWithGap);
+        chooseReplica(Circumstance.FILTER, any -> true).ifPresent(replica -> setFilter(replica, Application.TABLE));
         // The restored server would reuse one of the GTIDs that it lost, which is not errant.
-        choose(Circumstance.ERRANT_GTID, replica -> !has(replica, Circumstance.RESTORED_FROM_OLDER_COPY))
+        chooseReplica(Circumstance.ERRANT_GTID, replica -> !has(replica, Circumstance.RESTORED_FROM_OLDER_COPY))
                 .ifPresent(this::writeErrantTransaction);
         awaitReplicas();
         if (plan.has(Circumstance.RESTARTED_PRIMARY) || plan.has(Circumstance.STALE_IO_ERRORS)) {
             restartPrimary();
         }
         if (plan.has(Circumstance.EXHAUSTED_RETRIES)) {
-            environment.replicas().forEach(replica -> Retries.shorten(replica, link().channel()));
+            environment.replicas().forEach(replica -> ConnectionRetries.shorten(replica, link().channel()));
             awaitReplicas();
         }
         if (plan.restartsServers()) {
             applyRuntimeSettings();
         }
         // BackupLockMonitor reads only the first channel of the locked replica.
-        choose(Circumstance.READ_LOCK, replica -> !isMultiSource(replica))
-                .or(() -> choose(Circumstance.BACKUP_LOCK, replica -> !isMultiSource(replica)))
+        chooseReplica(Circumstance.READ_LOCK, replica -> !isMultiSource(replica))
+                .or(() -> chooseReplica(Circumstance.BACKUP_LOCK, replica -> !isMultiSource(replica)))
                 .ifPresent(this::beginBackup);
         disturbNetwork();
     }
 
     /** Leaves the multi-source replica with one stopped channel, to be rebuilt. */
     void removeSecondChannel() {
-        replica(Circumstance.MULTI_SOURCE)
+        affectedServer(Circumstance.MULTI_SOURCE)
                 .ifPresent(replica -> environment.secondSource().detach(replica));
         hasSecondChannel = false;
     }
@@ -141,8 +141,8 @@ final class RoundSetup {
         if (plan.has(Circumstance.UNUSUAL_GLOBALS)) {
             environment.servers().forEach(SessionDefaults::reset);
         }
-        replica(Circumstance.RESET_BINARY_LOGS)
-                .ifPresent(server -> LogicalBackup.of(primary, environment.transactions())
+        affectedServer(Circumstance.RESET_BINARY_LOGS)
+                .ifPresent(server -> LogicalBackup.of(primary, environment.gtidHistories())
                         .rebuildAsReplica(server, primary, link()));
         if (plan.has(Circumstance.EXHAUSTED_RETRIES)) {
             environment.replicas().forEach(replica -> replica.replication().replaceChannel(primary, link()));
@@ -165,7 +165,7 @@ final class RoundSetup {
     }
 
     /** The server that has this circumstance, once it is applied. */
-    Optional<SandboxServer> replica(Circumstance circumstance) {
+    Optional<SandboxServer> affectedServer(Circumstance circumstance) {
         return Optional.ofNullable(affected.get(circumstance));
     }
 
@@ -190,33 +190,33 @@ final class RoundSetup {
         return !isIncomplete(server) && !isMultiSource(server);
     }
 
-    Optional<SandboxServer> locked() {
-        return replica(Circumstance.READ_LOCK).or(() -> replica(Circumstance.BACKUP_LOCK));
+    Optional<SandboxServer> lockedReplica() {
+        return affectedServer(Circumstance.READ_LOCK).or(() -> affectedServer(Circumstance.BACKUP_LOCK));
     }
 
     /** Transactions that the soak put on one replica and that the primary never had. */
     GtidSet foreignTransactions() {
         return plan.has(Circumstance.MULTI_SOURCE)
-                ? errant.union(environment.secondSource().transactions())
-                : errant;
+                ? errantGtids.union(environment.secondSource().transactions())
+                : errantGtids;
     }
 
     /**
      * Requires that the replica replicates from this primary over the round's channel, and that any second channel is
      * untouched.
      */
-    void requireFollows(SandboxServer replica, SandboxServer primary) {
-        awaitFollows(replica, primary);
+    void requireReplicatesFrom(SandboxServer replica, SandboxServer primary) {
+        awaitReplicatesFrom(replica, primary);
         List<Channel> channels = Channel.all(replica);
         require(
                 channels.stream().anyMatch(channel -> channel.uses(link())),
                 replica + " lost its channel name, account or TLS: " + channels);
         if (hasSecondChannel && isMultiSource(replica)) {
-            environment.secondSource().requireFeeds(replica);
+            environment.secondSource().requireReplicatesTo(replica);
         }
     }
 
-    private void awaitFollows(SandboxServer replica, SandboxServer primary) {
+    private void awaitReplicatesFrom(SandboxServer replica, SandboxServer primary) {
         if (!SoakEnvironment.eventually(
                 () -> Channel.all(replica).stream().anyMatch(channel -> channel.replicatesFrom(primary)))) {
             throw new AssertionError(replica + " does not replicate from " + primary + ": " + Channel.all(replica));
@@ -224,24 +224,24 @@ final class RoundSetup {
     }
 
     private void awaitReplicas() {
-        environment.replicas().forEach(replica -> awaitFollows(replica, environment.primary()));
+        environment.replicas().forEach(replica -> awaitReplicatesFrom(replica, environment.primary()));
     }
 
     /** Picks the replica that the plan selected for a circumstance, or the next one that is suitable. */
-    private Optional<SandboxServer> choose(Circumstance circumstance, Predicate<SandboxServer> isSuitable) {
+    private Optional<SandboxServer> chooseReplica(Circumstance circumstance, Predicate<SandboxServer> isSuitable) {
         Optional.ofNullable(plan.circumstances().get(circumstance)).ifPresent(index -> {
             List<SandboxServer> suitable = new ArrayList<>(environment.replicas());
             suitable.removeIf(isSuitable.negate());
             affected.put(circumstance, suitable.get(index % suitable.size()));
         });
-        return replica(circumstance);
+        return affectedServer(circumstance);
     }
 
     // ---- individual circumstances
 
     private void useLink() {
         SandboxServer primary = environment.primary();
-        primary.execute("UPDATE " + SoakEnvironment.CREDENTIALS + " SET account = '" + link().account() + "'");
+        primary.execute("UPDATE " + SoakEnvironment.CREDENTIALS_TABLE + " SET account = '" + link().account() + "'");
         environment.awaitCaughtUp(environment.replicas());
         for (SandboxServer replica : environment.replicas()) {
             if (Channel.all(replica).stream().noneMatch(channel -> channel.uses(link()))) {
@@ -279,7 +279,7 @@ final class RoundSetup {
 
     /** On MariaDB in a new domain: in the primary's domain, {@code gtid_strict_mode} would stop the applier. */
     private void writeErrantTransaction(SandboxServer replica) {
-        Transactions transactions = environment.transactions();
+        GtidHistories gtidHistories = environment.gtidHistories();
         if (isMariaDb) {
             Sql.execute(
                     replica,
@@ -288,8 +288,8 @@ final class RoundSetup {
         } else {
             Sql.execute(replica, "FLUSH PRIVILEGES");
         }
-        errant = GtidSet.parse(transactions.missingOn(environment.primary(), transactions.of(replica)));
-        if (errant.isEmpty()) {
+        errantGtids = GtidSet.parse(gtidHistories.missingOn(environment.primary(), gtidHistories.executedOn(replica)));
+        if (errantGtids.isEmpty()) {
             throw new IllegalStateException(replica + " logged no errant transaction");
         }
     }
@@ -330,7 +330,7 @@ final class RoundSetup {
             return environment
                     .nodes()
                     .readiness(environment.primary().key())
-                    .filter(answer -> answer.warnsOf(replica, "read_only"))
+                    .filter(prediction -> prediction.warnsOf(replica, "read_only"))
                     .isPresent();
         });
         replica.execute("RESET PERSIST read_only");
@@ -384,7 +384,7 @@ final class RoundSetup {
 
     private void disturbNetwork() {
         SandboxServer primary = environment.primary();
-        choose(Circumstance.DISTANT_REPLICA, any -> true)
+        chooseReplica(Circumstance.DISTANT_REPLICA, any -> true)
                 .ifPresent(replica -> SoakEnvironment.link(replica).setRoundTrip(plan.roundTrip()));
         if (plan.has(Circumstance.DISTANT_PRIMARY)) {
             SoakEnvironment.link(primary).setRoundTrip(plan.roundTrip());
@@ -398,8 +398,8 @@ final class RoundSetup {
 
     private void beginBackup(SandboxServer replica) {
         try {
-            backup = replica.connect();
-            try (Statement statement = backup.createStatement()) {
+            backupConnection = replica.connect();
+            try (Statement statement = backupConnection.createStatement()) {
                 statement.execute(Sql.PLAIN_SESSION);
                 if (plan.has(Circumstance.READ_LOCK)) {
                     statement.execute("FLUSH TABLES WITH READ LOCK");
@@ -417,13 +417,13 @@ final class RoundSetup {
 
     /** Drops the connection without waiting for the server, which may hang. */
     synchronized void endBackup() {
-        if (backup != null) {
+        if (backupConnection != null) {
             try {
-                backup.abort(Runnable::run);
+                backupConnection.abort(Runnable::run);
             } catch (SQLException e) {
                 throw new IllegalStateException("Cannot end the backup: " + e.getMessage(), e);
             }
-            backup = null;
+            backupConnection = null;
         }
     }
 

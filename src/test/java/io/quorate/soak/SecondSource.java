@@ -15,7 +15,7 @@ final class SecondSource implements AutoCloseable {
     private static final int DOMAIN = 9;
 
     private final SandboxServer server;
-    private int writes;
+    private int writeCount;
 
     SecondSource(SandboxServer server) {
         this.server = server;
@@ -34,16 +34,16 @@ final class SecondSource implements AutoCloseable {
                                 Optional.empty(),
                                 CHANNEL,
                                 false));
-        requireFeeds(replica);
+        requireReplicatesTo(replica);
     }
 
     /**
      * Requires that the channel still has this source and delivers a new transaction. The statement is idempotent
      * because replicas may apply it more than once.
      */
-    void requireFeeds(SandboxServer replica) {
-        writes++;
-        String schema = "second" + writes;
+    void requireReplicatesTo(SandboxServer replica) {
+        writeCount++;
+        String schema = "second" + writeCount;
         server.execute("CREATE DATABASE IF NOT EXISTS " + schema);
         SoakEnvironment.await(
                 replica + " applies a transaction of its second source " + server,

@@ -34,9 +34,9 @@ public final class Soak {
      * @param scripts rounds to run in turn instead of random ones: each a fault and its circumstances, joined by
      *     {@code +}
      */
-    public record Programme(
+    public record SoakPlan(
             ServerDistribution distribution,
-            Set<Extra> extras,
+            Set<SoakOption> soakOptions,
             long seed,
             int first,
             int count,
@@ -46,15 +46,15 @@ public final class Soak {
         List<RoundPlan> rounds() {
             return IntStream.range(first, first + count)
                     .mapToObj(number -> scripts.isEmpty()
-                            ? RoundPlan.draw(seed, number, distribution, extras.contains(Extra.SEMI_SYNC))
-                            : RoundPlan.force(
+                            ? RoundPlan.generate(seed, number, distribution, soakOptions.contains(SoakOption.SEMI_SYNC))
+                            : RoundPlan.fromScript(
                                     seed, number, distribution, scripts.get((number - first) % scripts.size())))
                     .toList();
         }
     }
 
     /** Options that are off by default. */
-    public enum Extra {
+    public enum SoakOption {
         /** Every round uses lossless semi-sync. */
         SEMI_SYNC,
         /** Replaced and lost servers rejoin without an operator ({@code AutomaticRejoin}). */
@@ -79,7 +79,7 @@ public final class Soak {
             String circumstances,
             Duration outage,
             int lost,
-            int beforeFencing,
+            int rowsBeforeFencing,
             boolean isReplaced,
             Duration length,
             List<String> phases) {}
@@ -91,28 +91,29 @@ public final class Soak {
      * @param onFailed receives the report and timeline of each failed round, with {@link SoakOption#KEEP_GOING}
      * @throws AssertionError unless all requested rounds ran and passed
      */
-    public static void play(Sandbox sandbox, Programme programme, Consumer<Round> passed, Consumer<String> failed) {
-        if (programme.extras().contains(Extra.SEMI_SYNC) && !LosslessSemiSync.isAvailable(programme.distribution())) {
+    public static void run(Sandbox sandbox, SoakPlan soakPlan, Consumer<Round> onPassed, Consumer<String> onFailed) {
+        if (soakPlan.soakOptions().contains(SoakOption.SEMI_SYNC)
+                && !LosslessSemiSync.isAvailable(soakPlan.distribution())) {
             throw new IllegalArgumentException(
-                    programme.distribution() + " has no semi-sync plugin here; use MYSQL_8_4");
+                    soakPlan.distribution() + " has no semi-sync plugin here; use MYSQL_8_4");
         }
-        long end = System.nanoTime() + programme.limit().toNanos();
-        Deque<RoundPlan> remaining = new ArrayDeque<>(programme.rounds());
+        long end = System.nanoTime() + soakPlan.limit().toNanos();
+        Deque<RoundPlan> remaining = new ArrayDeque<>(soakPlan.rounds());
         BooleanSupplier hasNext = () -> !remaining.isEmpty() && System.nanoTime() - end < 0;
         List<Integer> failures = new ArrayList<>();
         while (hasNext.getAsBoolean()) {
             try (ServerCertificate certificate = new ServerCertificate();
-                    SoakEnvironment environment = open(sandbox, programme, certificate)) {
+                    SoakEnvironment environment = open(sandbox, soakPlan, certificate)) {
                 boolean isUsable = true;
                 while (isUsable && hasNext.getAsBoolean()) {
                     RoundPlan plan = remaining.remove();
-                    SoakRound round =
-                            new SoakRound(environment, plan, programme.extras().contains(Extra.REJOIN));
+                    SoakRound round = new SoakRound(
+                            environment, plan, soakPlan.soakOptions().contains(SoakOption.REJOIN));
                     try {
-                        passed.accept(round.play());
+                        onPassed.accept(round.run());
                     } catch (AssertionError e) {
                         failures.add(plan.number());
-                        failed.accept(reportOrThrow(programme, plan, e));
+                        onFailed.accept(reportOrThrow(soakPlan, plan, e));
                     }
                     isUsable = round.isRepaired();
                 }
@@ -122,28 +123,25 @@ public final class Soak {
                 remaining.isEmpty() && failures.isEmpty(),
                 "%d of %d rounds passed; failed: %s; not run within %s: %d"
                         .formatted(
-                                programme.count() - remaining.size() - failures.size(),
-                                programme.count(),
+                                soakPlan.count() - remaining.size() - failures.size(),
+                                soakPlan.count(),
                                 failures,
-                                programme.limit(),
+                                soakPlan.limit(),
                                 remaining.size()));
     }
 
-    private static String reportOrThrow(Programme programme, RoundPlan plan, AssertionError failure) {
+    private static String reportOrThrow(SoakPlan soakPlan, RoundPlan plan, AssertionError failure) {
         String report = "FAILED round %d of seed %d on %s: %s"
                 .formatted(
-                        plan.number(),
-                        programme.seed(),
-                        programme.distribution().name(),
-                        failure.getMessage());
-        if (!programme.extras().contains(Extra.KEEP_GOING)) {
+                        plan.number(), soakPlan.seed(), soakPlan.distribution().name(), failure.getMessage());
+        if (!soakPlan.soakOptions().contains(SoakOption.KEEP_GOING)) {
             throw new AssertionError(report, failure);
         }
         return report;
     }
 
-    private static SoakEnvironment open(Sandbox sandbox, Programme programme, ServerCertificate certificate) {
-        ServerDistribution distribution = programme.distribution();
+    private static SoakEnvironment open(Sandbox sandbox, SoakPlan soakPlan, ServerCertificate certificate) {
+        ServerDistribution distribution = soakPlan.distribution();
         List<String> options = new ArrayList<>();
         if (distribution.isMariaDb() || distribution == ServerDistribution.MYSQL_5_7) {
             options.addAll(certificate.issue());
@@ -152,7 +150,7 @@ public final class Soak {
             options.addAll(List.of(LosslessSemiSync.options(distribution)));
         }
         Map<String, String> settings = new HashMap<>(credentials(distribution));
-        if (programme.extras().contains(Extra.REJOIN)) {
+        if (soakPlan.soakOptions().contains(SoakOption.REJOIN)) {
             settings.put("AutomaticRejoin", "\"attach\"");
         }
         SoakEnvironment environment =
@@ -166,18 +164,19 @@ public final class Soak {
         return distribution.isMariaDb()
                 ? Map.of(
                         "ReplicationCredentialsQuery",
-                        "\"SELECT account AS user, account AS password FROM " + SoakEnvironment.CREDENTIALS + "\"")
+                        "\"SELECT account AS user, account AS password FROM " + SoakEnvironment.CREDENTIALS_TABLE
+                                + "\"")
                 : Map.of();
     }
 
     /** Repeatedly kills a primary with three replicas, to measure failover times. */
     public static void killPrimaries(
-            Sandbox sandbox, ServerDistribution distribution, int count, Consumer<Round> passed) {
+            Sandbox sandbox, ServerDistribution distribution, int count, Consumer<Round> onPassed) {
         try (SoakEnvironment environment = SoakEnvironment.open(
                 sandbox, distribution, 3, credentials(distribution), List.of(), MEASURED_WRITE_INTERVAL)) {
             for (int number = 1; number <= count; number++) {
                 environment.awaitAllHealthy();
-                passed.accept(new SoakRound(environment, RoundPlan.plain(number, Fault.PRIMARY_KILLED), false).play());
+                onPassed.accept(new SoakRound(environment, RoundPlan.plain(number, Fault.PRIMARY_KILLED), false).run());
             }
         }
     }

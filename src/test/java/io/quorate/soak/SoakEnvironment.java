@@ -36,7 +36,7 @@ final class SoakEnvironment implements AutoCloseable {
     static final String TLS_ACCOUNT = "repl_tls";
 
     /** The table that holds the round's replication account, for {@code ReplicationCredentialsQuery}. */
-    static final String CREDENTIALS = "story.replication";
+    static final String CREDENTIALS_TABLE = "story.replication";
 
     private static final int AMBIGUOUS_UPTIME_SECONDS = 4;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
@@ -49,13 +49,13 @@ final class SoakEnvironment implements AutoCloseable {
     private final Set<SandboxServer> faulted = new LinkedHashSet<>();
     private final Set<SandboxServer> unreachable = ConcurrentHashMap.newKeySet();
     private final Set<SandboxServer> withLostTransactions = new LinkedHashSet<>();
-    private final Transactions transactions = new Transactions();
+    private final GtidHistories gtidHistories = new GtidHistories();
     private volatile SandboxServer primary;
     private volatile @Nullable SecondSource secondSource;
     private boolean isBehindProxies;
 
     /** The GTIDs that each reachable server had received at the time of the latest fault. */
-    private final Map<SandboxServer, GtidSet> received = new HashMap<>();
+    private final Map<SandboxServer, GtidSet> receivedGtids = new HashMap<>();
 
     private SoakEnvironment(
             Sandbox sandbox, SandboxTopology servers, Map<String, String> settings, Duration writeInterval) {
@@ -66,9 +66,9 @@ final class SoakEnvironment implements AutoCloseable {
         primary.execute(
                 "CREATE USER " + TLS_ACCOUNT + " IDENTIFIED BY '" + TLS_ACCOUNT + "' REQUIRE SSL",
                 "GRANT REPLICATION SLAVE ON *.* TO " + TLS_ACCOUNT,
-                "CREATE TABLE " + CREDENTIALS + " (account VARCHAR(32) PRIMARY KEY)",
-                "INSERT INTO " + CREDENTIALS + " VALUES ('repl')",
-                "GRANT SELECT ON " + CREDENTIALS + " TO quorate");
+                "CREATE TABLE " + CREDENTIALS_TABLE + " (account VARCHAR(32) PRIMARY KEY)",
+                "INSERT INTO " + CREDENTIALS_TABLE + " VALUES ('repl')",
+                "GRANT SELECT ON " + CREDENTIALS_TABLE + " TO quorate");
         servers.awaitCaughtUp(TIMEOUT);
         this.nodes = new SoakNodes(List.of(servers.replicas().get(0).key()), settings);
         this.application = Application.start(servers.servers(), writeInterval);
@@ -128,8 +128,8 @@ final class SoakEnvironment implements AutoCloseable {
         return nodes;
     }
 
-    Transactions transactions() {
-        return transactions;
+    GtidHistories gtidHistories() {
+        return gtidHistories;
     }
 
     /** Started when a round first needs it. */
@@ -164,7 +164,7 @@ final class SoakEnvironment implements AutoCloseable {
     }
 
     /** Closes all connections to the server and refuses new ones. */
-    void cutOff(SandboxServer server) {
+    void partition(SandboxServer server) {
         link(server).cut();
         recordFault(server);
     }
@@ -182,7 +182,7 @@ final class SoakEnvironment implements AutoCloseable {
     private void recordFault(SandboxServer server) {
         faulted.add(server);
         unreachable.add(server);
-        TopologyCheck.of(reachable()).entries().forEach(entry -> received.put(entry.server(), entry.received()));
+        TopologyCheck.of(reachable()).entries().forEach(entry -> receivedGtids.put(entry.server(), entry.received()));
     }
 
     void recordLostTransactions(SandboxServer server) {
@@ -211,8 +211,8 @@ final class SoakEnvironment implements AutoCloseable {
     }
 
     /** The GTIDs that this server had received at the latest fault of another server. */
-    GtidSet received(SandboxServer server) {
-        return received.getOrDefault(server, NO_GTIDS);
+    GtidSet receivedGtids(SandboxServer server) {
+        return receivedGtids.getOrDefault(server, NO_GTIDS);
     }
 
     /** The end of each server's error log, for the report of a failed round. */
@@ -248,8 +248,8 @@ final class SoakEnvironment implements AutoCloseable {
 
     static void sleep(Duration length) {
         long end = System.nanoTime() + length.toNanos();
-        for (long left = length.toNanos(); left > 0; left = end - System.nanoTime()) {
-            LockSupport.parkNanos(left);
+        for (long remainingNanos = length.toNanos(); remainingNanos > 0; remainingNanos = end - System.nanoTime()) {
+            LockSupport.parkNanos(remainingNanos);
         }
     }
 
@@ -295,7 +295,7 @@ final class SoakEnvironment implements AutoCloseable {
     }
 
     /** Records the new primary, waits until the leader sees all its replicas, and clears the recorded faults. */
-    void settle(SandboxServer newPrimary) {
+    void awaitSettledWithPrimary(SandboxServer newPrimary) {
         primary = newPrimary;
         await("the leader sees " + primary + " with all its replicas", () -> {
             probeAll();
@@ -304,7 +304,7 @@ final class SoakEnvironment implements AutoCloseable {
         faulted.clear();
         withLostTransactions.clear();
         unreachable.clear();
-        received.clear();
+        receivedGtids.clear();
     }
 
     @Override

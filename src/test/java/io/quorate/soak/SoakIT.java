@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.TestServers;
-import io.quorate.soak.Soak.Programme;
 import io.quorate.soak.Soak.Round;
+import io.quorate.soak.Soak.SoakPlan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,39 +18,39 @@ class SoakIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(6);
 
-    static List<Programme> programmes() {
+    static List<SoakPlan> programmes() {
         return List.of(
-                programme(
+                soakPlan(
                         ServerDistribution.MYSQL_5_7,
                         "PRIMARY_KILLED+TLS+ERRANT_GTID+RESTORED_FROM_OLDER_COPY+RESTARTED_PRIMARY+PROXY",
                         "PRIMARY_STALLS_BRIEFLY+STALE_IO_ERRORS+DISTANT_PRIMARY+UNUSUAL_GLOBALS",
                         "PRIMARY_LOSES_ITS_TAIL_UNNOTICED+PURGED_LOGS"),
-                programme(
+                soakPlan(
                         ServerDistribution.MYSQL_8_4,
                         "PRIMARY_KILLED+LOSSLESS_SEMI_SYNC+TWO_ACKNOWLEDGEMENTS+PERSISTED_SETTINGS+EXHAUSTED_RETRIES",
                         "PRIMARY_CUT_OFF+NAMED_CHANNEL+MULTI_SOURCE+BACKUP_LOCK+DISTANT_REPLICA"),
-                programme(
+                soakPlan(
                         ServerDistribution.MARIADB_11_4,
                         "PRIMARY_KILLED+SEVERAL_DOMAINS+RESET_BINARY_LOGS+TAKEOVER_AND_BACK+REPLICA_LOST_ITS_TAIL",
                         "PRIMARY_AND_LEADER_KILLED+SEMI_SYNC_WITH_TIMEOUT+FILTER+READ_LOCK+RESTARTED_REPLICA+RECENT_STALL"));
     }
 
-    private static Programme programme(ServerDistribution distribution, String... scripts) {
-        return new Programme(distribution, Set.of(), 1, 1, scripts.length, LIMIT, List.of(scripts));
+    private static SoakPlan soakPlan(ServerDistribution distribution, String... scripts) {
+        return new SoakPlan(distribution, Set.of(), 1, 1, scripts.length, LIMIT, List.of(scripts));
     }
 
     @ParameterizedTest
     @MethodSource("programmes")
-    void everyRoundPassesItsChecks(Programme programme) {
+    void everyRoundPassesItsChecks(SoakPlan soakPlan) {
         List<Round> rounds = new ArrayList<>();
-        Soak.play(
-                TestServers.sandbox(programme.distribution()),
-                programme,
+        Soak.run(
+                TestServers.sandbox(soakPlan.distribution()),
+                soakPlan,
                 round -> {
                     System.out.println("[soak] " + round);
                     rounds.add(round);
                 },
                 System.out::println);
-        assertThat(rounds).hasSize(programme.count());
+        assertThat(rounds).hasSize(soakPlan.count());
     }
 }

@@ -39,12 +39,12 @@ final class SoakNodes implements AutoCloseable {
      * @param settings additional keys, with JSON values
      */
     SoakNodes(List<InstanceKey> seeds, Map<String, String> settings) {
-        NodeOptions options = NodeOptions.classes()
+        NodeOptions options = NodeOptions.fromClasspath()
                 .with("MySQLTopologyUser", "\"quorate\"")
                 .with("MySQLTopologyPassword", "\"quorate\"")
                 .with("MySQLTopologyBindAddress", "\"" + ClientAddress.forNodes() + "\"")
                 .with("MySQLHostnameResolveMethod", "\"none\"")
-                .with("DiscoverySeeds", list(seeds))
+                .with("DiscoverySeeds", jsonArray(seeds))
                 .with("RecoverMasterClusterFilters", "[\"*\"]")
                 .with("RecoverIntermediateMasterClusterFilters", "[\"*\"]")
                 .with("RecoverNonWriteableMaster", "true");
@@ -60,7 +60,7 @@ final class SoakNodes implements AutoCloseable {
         }
     }
 
-    private static String list(List<InstanceKey> keys) {
+    private static String jsonArray(List<InstanceKey> keys) {
         return keys.stream().map(key -> "\"" + key + "\"").collect(Collectors.joining(", ", "[", "]"));
     }
 
@@ -99,12 +99,12 @@ final class SoakNodes implements AutoCloseable {
             if (response.status() == 503 && attempts > 1) {
                 return command(path, attempts - 1);
             }
-            JsonNode answer = JSON.readTree(response.body());
-            if (!answer.path("Code").asText().equals("OK")) {
+            JsonNode json = JSON.readTree(response.body());
+            if (!json.path("Code").asText().equals("OK")) {
                 throw new CommandRefusedException(
-                        path + ": " + answer.path("Message").asText());
+                        path + ": " + json.path("Message").asText());
             }
-            return answer;
+            return json;
         } catch (IOException e) {
             throw new UncheckedIOException(path + " at " + leader + ": " + e.getMessage(), e);
         }
@@ -149,18 +149,18 @@ final class SoakNodes implements AutoCloseable {
     /** Whether the leader has a diagnosis of this server. */
     boolean isDiagnosed(InstanceKey server) {
         return fleet().stream()
-                .flatMap(fleet -> all(fleet.path("clusters")))
-                .flatMap(cluster -> all(cluster.path("diagnoses")))
+                .flatMap(fleet -> elements(fleet.path("clusters")))
+                .flatMap(cluster -> elements(cluster.path("diagnoses")))
                 .anyMatch(diagnosis -> diagnosis.path("server").asText().equals(server.toString()));
     }
 
     boolean isTagged(InstanceKey server, String tag) {
         return read(group.leader(), "tags/" + path(server)).stream()
-                .flatMap(SoakNodes::all)
+                .flatMap(SoakNodes::elements)
                 .anyMatch(entry -> entry.asText().startsWith(tag + "="));
     }
 
-    boolean areRecoveriesOver() {
+    boolean areRecoveriesFinished() {
         return fleet().filter(fleet ->
                         fleet.path("recoveries").findValues("endedAt").stream().noneMatch(JsonNode::isNull))
                 .isPresent();
@@ -177,9 +177,9 @@ final class SoakNodes implements AutoCloseable {
     }
 
     /** The leader's readiness for this server's cluster; empty if the request fails. */
-    Optional<Prediction> readiness(InstanceKey server) {
+    Optional<ReadinessPrediction> readiness(InstanceKey server) {
         return read(group.leader(), "v2/clusters/" + server + "/readiness")
-                .map(answer -> new Prediction(answer.path("summary")));
+                .map(json -> new ReadinessPrediction(json.path("summary")));
     }
 
     static String path(InstanceKey key) {
@@ -187,9 +187,9 @@ final class SoakNodes implements AutoCloseable {
     }
 
     private static boolean isHealthy(JsonNode fleet, InstanceKey primary, int replicas) {
-        return all(fleet.path("clusters"))
+        return elements(fleet.path("clusters"))
                         .filter(cluster -> cluster.path("primary").asText().equals(primary.toString()))
-                        .flatMap(cluster -> all(cluster.path("members")))
+                        .flatMap(cluster -> elements(cluster.path("members")))
                         .filter(member -> member.path("isReachable").asBoolean())
                         .filter(member -> member.path("downtime").isNull())
                         .filter(member -> member.path("key").asText().equals(primary.toString())
@@ -199,27 +199,28 @@ final class SoakNodes implements AutoCloseable {
                 == replicas + 1;
     }
 
-    private static Stream<JsonNode> all(JsonNode array) {
+    private static Stream<JsonNode> elements(JsonNode array) {
         return StreamSupport.stream(array.spliterator(), false);
     }
 
     /** The most recent recoveries, oldest first. Waits for a leader. */
     List<JsonNode> recoveries() {
-        List<JsonNode> all = new ArrayList<>();
-        List<JsonNode> answers = new ArrayList<>();
+        List<JsonNode> recoveries = new ArrayList<>();
+        List<JsonNode> fleets = new ArrayList<>();
         group.await("the leader returns the list of recoveries", () -> {
-            fleet().ifPresent(answers::add);
-            return !answers.isEmpty();
+            fleet().ifPresent(fleets::add);
+            return !fleets.isEmpty();
         });
-        answers.get(0).path("recoveries").forEach(all::add);
-        all.sort((a, b) -> Long.compare(a.path("id").asLong(), b.path("id").asLong()));
-        return all;
+        fleets.get(0).path("recoveries").forEach(recoveries::add);
+        recoveries.sort(
+                (a, b) -> Long.compare(a.path("id").asLong(), b.path("id").asLong()));
+        return recoveries;
     }
 
     /** The recoveries after this ID with their steps, the diagnoses, and the end of each node's log. */
-    String timeline(long afterRecovery) {
+    String timeline(long afterRecoveryId) {
         return recoveries().stream()
-                        .filter(recovery -> recovery.path("id").asLong() > afterRecovery)
+                        .filter(recovery -> recovery.path("id").asLong() > afterRecoveryId)
                         .map(SoakNodes::describe)
                         .collect(Collectors.joining("\n"))
                 + "\ndiagnoses: "
@@ -233,12 +234,12 @@ final class SoakNodes implements AutoCloseable {
                 .lines()
                 .filter(line -> !line.contains("INFO  StepJournal"))
                 .toList();
-        return "--- " + node + ", " + node.state() + "\n"
+        return "--- " + node + ", " + node.describeState() + "\n"
                 + String.join("\n", lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size()));
     }
 
     private static String describe(JsonNode recovery) {
-        String head = "recovery %s of %s (%s) on %s, successor %s, successful %s, errors %s"
+        String header = "recovery %s of %s (%s) on %s, successor %s, successful %s, errors %s"
                 .formatted(
                         recovery.path("id"),
                         recovery.path("failed").asText(),
@@ -247,12 +248,12 @@ final class SoakNodes implements AutoCloseable {
                         recovery.path("successor").asText(),
                         recovery.path("isSuccessful"),
                         recovery.path("errors"));
-        return all(recovery.path("steps"))
+        return elements(recovery.path("steps"))
                 .map(step -> "  %6d ms  %s"
                         .formatted(
                                 step.path("millis").asLong(),
                                 step.path("message").asText()))
-                .collect(Collectors.joining("\n", head + "\n", ""));
+                .collect(Collectors.joining("\n", header + "\n", ""));
     }
 
     @Override

@@ -38,19 +38,19 @@ final class SoakRound {
     private final RoundPlan plan;
     private final RoundSetup setup;
     private final boolean isRejoinAutomatic;
-    private final long started = System.nanoTime();
+    private final long startedAt = System.nanoTime();
     private final long lastRecoveryBeforeRound;
     private final List<String> phases = new ArrayList<>();
     private final List<SandboxServer> primaries = new ArrayList<>();
-    private Optional<Prediction> readiness = Optional.empty();
+    private Optional<ReadinessPrediction> readiness = Optional.empty();
     private boolean isRepaired;
-    private long phaseStarted = started;
+    private long phaseStartedAt = startedAt;
 
     /** The primary at the time of the fault. */
     private SandboxServer oldPrimary;
 
     /** When the takeovers before the fault ended, as a {@link System#nanoTime()} value. */
-    private long takeoversEndedAt = started;
+    private long takeoversEndedAt = startedAt;
 
     private long lastCheckedRecovery;
 
@@ -60,16 +60,16 @@ final class SoakRound {
         this.setup = new RoundSetup(environment, plan);
         this.oldPrimary = environment.primary();
         this.isRejoinAutomatic = isRejoinAutomatic;
-        this.lastRecoveryBeforeRound = lastRecovery();
+        this.lastRecoveryBeforeRound = lastRecoveryId();
         this.lastCheckedRecovery = lastRecoveryBeforeRound;
     }
 
     /** @throws AssertionError with the timeline if a check fails */
-    Round play() {
+    Round run() {
         try {
             takeOverBeforeTheFault();
             setup.beforeFault();
-            Prediction prediction = askReadiness();
+            ReadinessPrediction prediction = awaitReadiness();
             endPhase("circumstances");
             return injectAndCheck(prediction);
         } catch (RuntimeException | AssertionError e) {
@@ -83,8 +83,8 @@ final class SoakRound {
                                     phases,
                                     setup,
                                     environment.faulted(),
-                                    readiness.map(Prediction::summary),
-                                    environment.application().refusals(),
+                                    readiness.map(ReadinessPrediction::summary),
+                                    environment.application().lastErrors(),
                                     environment.nodes().timeline(lastRecoveryBeforeRound) + environment.serverLogs()),
                     e);
         } finally {
@@ -99,8 +99,8 @@ final class SoakRound {
 
     private void endPhase(String name) {
         long now = System.nanoTime();
-        phases.add(name + " " + Duration.ofNanos(now - phaseStarted).toMillis() + " ms");
-        phaseStarted = now;
+        phases.add(name + " " + Duration.ofNanos(now - phaseStartedAt).toMillis() + " ms");
+        phaseStartedAt = now;
     }
 
     private void takeOverBeforeTheFault() {
@@ -108,13 +108,13 @@ final class SoakRound {
             environment.setBehindProxies(plan.has(Circumstance.PROXY));
             return;
         }
-        SandboxServer first = environment.primary();
+        SandboxServer originalPrimary = environment.primary();
         SandboxServer target = environment.replicas().get(plan.takeoverTarget().getAsInt());
         setup.beforeTakeovers(target);
         endPhase("setup");
         if (plan.has(Circumstance.TAKEOVER_AND_BACK)) {
             takeOver(target);
-            target = first;
+            target = originalPrimary;
         }
         setup.beforeDemotion();
         takeOver(target);
@@ -139,18 +139,18 @@ final class SoakRound {
     }
 
     private void takeOver(SandboxServer target) {
-        Takeover.play(environment, setup, target);
-        List<JsonNode> since = recoveriesSince(lastCheckedRecovery);
-        require(since.size() == 1, "the takeover was not the only recovery");
-        require(since.get(0).path("isSuccessful").asBoolean(), "the takeover is not recorded as successful");
-        lastCheckedRecovery = since.get(0).path("id").asLong();
+        CheckedTakeover.run(environment, setup, target);
+        List<JsonNode> newRecoveries = recoveriesSince(lastCheckedRecovery);
+        require(newRecoveries.size() == 1, "the takeover was not the only recovery");
+        require(newRecoveries.get(0).path("isSuccessful").asBoolean(), "the takeover is not recorded as successful");
+        lastCheckedRecovery = newRecoveries.get(0).path("id").asLong();
         endPhase("takeover");
     }
 
     /**
      * Every round leaves a complete replica to promote, so the cluster must be ready while its replicas are connected.
      */
-    private Prediction askReadiness() {
+    private ReadinessPrediction awaitReadiness() {
         environment.awaitWrite(oldPrimary);
         if (plan.fault().changesLeader() || plan.has(Circumstance.EXHAUSTED_RETRIES)) {
             SoakEnvironment.sleep(POLL_INTERVAL);
@@ -160,17 +160,20 @@ final class SoakRound {
             environment.probeAll();
             readiness = environment.nodes().readiness(oldPrimary.key());
             return readiness
-                    .filter(given -> given.isReady() || plan.has(Circumstance.STALE_IO_ERRORS))
+                    .filter(current -> current.isReady() || plan.has(Circumstance.STALE_IO_ERRORS))
                     .isPresent();
         });
-        Optional<String> repaired = setup.replica(Circumstance.PERSISTED_SETTINGS)
+        Optional<String> expectedRecoveryTarget = setup.affectedServer(Circumstance.PERSISTED_SETTINGS)
                 .filter(server -> plan.has(Circumstance.LOSSLESS_SEMI_SYNC))
                 .map(server -> server.key().toString());
         for (JsonNode recovery : recoveriesSince(lastCheckedRecovery)) {
-            require(repaired.equals(Optional.of(recovery.path("failed").asText())), "a recovery ran before the fault");
+            require(
+                    expectedRecoveryTarget.equals(
+                            Optional.of(recovery.path("failed").asText())),
+                    "a recovery ran before the fault");
             lastCheckedRecovery = recovery.path("id").asLong();
         }
-        Prediction prediction = readiness.orElseThrow();
+        ReadinessPrediction prediction = readiness.orElseThrow();
         environment
                 .replicas()
                 .forEach(replica -> require(
@@ -179,21 +182,21 @@ final class SoakRound {
         return prediction;
     }
 
-    private Round injectAndCheck(Prediction prediction) {
+    private Round injectAndCheck(ReadinessPrediction prediction) {
         long faultAt = System.nanoTime();
         SandboxServer primary;
         boolean wasUnlocked;
-        try (BackupLockMonitor backup = new BackupLockMonitor(environment, setup, plan.acknowledgements())) {
+        try (BackupLockMonitor lockMonitor = new BackupLockMonitor(environment, setup, plan.acknowledgements())) {
             Runnable fault = () -> plan.fault().inject(environment, new Random(plan.faultSeed()));
             if (plan.has(Circumstance.EXHAUSTED_RETRIES)) {
-                Retries.exhaust(environment, setup.link().channel(), fault);
+                ConnectionRetries.exhaust(environment, setup.link().channel(), fault);
             } else {
                 fault.run();
             }
             primary = plan.expectedOutcome() == Fault.ExpectedOutcome.SUCCESSOR
                     ? awaitSuccessor(faultAt)
                     : watchPrimary(faultAt);
-            wasUnlocked = backup.wasUnlockedEarly(primary);
+            wasUnlocked = lockMonitor.wasUnlockedEarly(primary);
         }
         if (primary == oldPrimary) {
             reconnectAfterRestart();
@@ -204,7 +207,7 @@ final class SoakRound {
         primaries.add(primary);
         boolean isPredictable = primary != oldPrimary && environment.faulted().size() == 1 && !wasUnlocked;
         List<SandboxServer> replicas = awaitReplicas(primary, prediction);
-        SoakEnvironment.await("all recoveries end", environment.nodes()::areRecoveriesOver);
+        SoakEnvironment.await("all recoveries end", environment.nodes()::areRecoveriesFinished);
         DataChecks.requireEqualTables(
                 environment,
                 primary,
@@ -214,7 +217,7 @@ final class SoakRound {
         DataChecks.requireNone(secondWriterRows(), "rows were acknowledged by a second server");
         Duration outage = environment.application().longestGap(faultAt);
         endPhase("fault");
-        int beforeFencing = repair(primary);
+        int rowsBeforeFencing = repair(primary);
         endPhase("repair");
         takeOverAfterTheRepair();
         isRepaired = true;
@@ -227,9 +230,9 @@ final class SoakRound {
                 plan.describeCircumstances(),
                 outage,
                 lost,
-                beforeFencing,
+                rowsBeforeFencing,
                 primary != oldPrimary,
-                Duration.ofNanos(System.nanoTime() - started),
+                Duration.ofNanos(System.nanoTime() - startedAt),
                 List.copyOf(phases));
     }
 
@@ -248,7 +251,7 @@ final class SoakRound {
                 plan.fault() == Fault.PRIMARY_OUT_OF_OUR_SIGHT ? UNREACHABLE_OBSERVATION_PERIOD : OBSERVATION_PERIOD);
         SoakEnvironment.await(
                 "no recovery runs",
-                () -> successor(faultAt).isPresent() || environment.nodes().areRecoveriesOver());
+                () -> successor(faultAt).isPresent() || environment.nodes().areRecoveriesFinished());
         if (environment.reachable().stream().allMatch(server -> server == oldPrimary || server.isSeenReadOnly())) {
             environment.markReachable(oldPrimary);
             return oldPrimary;
@@ -289,7 +292,7 @@ final class SoakRound {
     private Optional<SandboxServer> successor(long faultAt) {
         return environment.reachable().stream()
                 .filter(server ->
-                        server != oldPrimary && environment.application().isServedBy(server, faultAt))
+                        server != oldPrimary && environment.application().hasWriteAcknowledgedBy(server, faultAt))
                 .findFirst();
     }
 
@@ -297,13 +300,13 @@ final class SoakRound {
      * Every reachable replica must replicate from the primary. The exception is a non-donor that is ahead, if readiness
      * predicted that loss.
      */
-    private List<SandboxServer> awaitReplicas(SandboxServer primary, Prediction prediction) {
+    private List<SandboxServer> awaitReplicas(SandboxServer primary, ReadinessPrediction prediction) {
         List<SandboxServer> servers = new ArrayList<>(environment.reachable());
         servers.removeIf(server -> !setup.isPromotable(server)
                 && prediction.excludesFilteredReplicas()
                 && !missingOn(
                                 primary,
-                                TopologyCheck.of(List.of(server)).received().union(environment.received(server)))
+                                TopologyCheck.of(List.of(server)).received().union(environment.receivedGtids(server)))
                         .isEmpty());
         // TopologyCheck reads only the first channel; checkRole covers the multi-source replica.
         List<SandboxServer> singleSource =
@@ -321,7 +324,7 @@ final class SoakRound {
 
     private String missingOn(SandboxServer primary, GtidSet received) {
         return environment
-                .transactions()
+                .gtidHistories()
                 .missingOn(
                         primary, received.subtract(setup.foreignTransactions()).toLine());
     }
@@ -329,7 +332,7 @@ final class SoakRound {
     private void checkRole(SandboxServer primary, List<SandboxServer> replicas) {
         require(setup.isPromotable(primary), "the incomplete or multi-source replica " + primary + " was promoted");
         for (SandboxServer replica : replicas) {
-            setup.requireFollows(replica, primary);
+            setup.requireReplicatesFrom(replica, primary);
             SoakEnvironment.await(
                     "replica_net_timeout is 60 again on " + replica,
                     () -> replica.queryOne("SELECT @@slave_net_timeout").equals(Optional.of("60")));
@@ -341,28 +344,29 @@ final class SoakRound {
     }
 
     /** Returns the number of lost rows: acknowledged, but received by no reachable replica. */
-    private int checkLoss(SandboxServer primary, List<SandboxServer> replicas, Prediction prediction) {
+    private int checkLoss(SandboxServer primary, List<SandboxServer> replicas, ReadinessPrediction prediction) {
         Stream.concat(Stream.of(primary), replicas.stream()).forEach(server -> {
-            String missing = missingOn(primary, environment.received(server));
+            String missing = missingOn(primary, environment.receivedGtids(server));
             require(missing.isEmpty(), primary + " lacks transactions that " + server + " had received: " + missing);
         });
         List<Acknowledgement> lost =
-                Application.missing(environment.application().acknowledgedSince(takeoversEndedAt), primary);
+                Application.missingOn(environment.application().acknowledgedSince(takeoversEndedAt), primary);
         DataChecks.requireNone(
                 lost.stream()
                         .filter(row -> row.server() == primary
                                 || !environment.faulted().contains(row.server()))
                         .toList(),
                 "rows of a healthy server are lost");
-        int failed = environment.faulted().size();
-        if (plan.acknowledgements() >= failed || (prediction.promisesNoLoss() && failed == 1)) {
+        int failedCount = environment.faulted().size();
+        if (plan.acknowledgements() >= failedCount || (prediction.promisesNoLoss() && failedCount == 1)) {
             DataChecks.requireNone(lost, "acknowledged rows are lost in spite of semi-sync or readiness");
         }
         return lost.size();
     }
 
     private List<Acknowledgement> secondWriterRows() {
-        return DataChecks.byReplacedPrimaries(environment.application().acknowledgedSince(takeoversEndedAt), primaries);
+        return DataChecks.acknowledgedByReplacedPrimaries(
+                environment.application().acknowledgedSince(takeoversEndedAt), primaries);
     }
 
     /**
@@ -376,7 +380,7 @@ final class SoakRound {
                 ? List.of()
                 : faulted.stream().filter(SandboxServer::isRunning).toList();
         Repair repair = new Repair(environment, setup, primary, isRejoinAutomatic);
-        repair.revive();
+        repair.restartOrResume();
         long fencedAt = System.nanoTime();
         if (plan.acknowledgements() > 0) {
             environment.awaitUnambiguousUptime(primary);
@@ -385,19 +389,19 @@ final class SoakRound {
         repair.restoreTopology();
         DataChecks.requireEqualTables(environment, primary, environment.replicas());
         checkRecoveries(faulted);
-        List<Acknowledgement> stray = secondWriterRows();
+        List<Acknowledgement> rowsFromFormerPrimaries = secondWriterRows();
         DataChecks.requireNone(
-                stray.stream()
+                rowsFromFormerPrimaries.stream()
                         .filter(row -> !resuming.contains(row.server()) || row.sentAt() - fencedAt > 0)
                         .toList(),
                 "rows were acknowledged by a former primary");
         if (plan.has(Circumstance.LOSSLESS_SEMI_SYNC) && plan.acknowledgements() >= faulted.size()) {
             DataChecks.requireNone(
-                    Application.missing(environment.application().acknowledgedSince(takeoversEndedAt), primary),
+                    Application.missingOn(environment.application().acknowledgedSince(takeoversEndedAt), primary),
                     "rows that a resumed former primary acknowledged are lost");
         }
-        lastCheckedRecovery = lastRecovery();
-        return stray.size();
+        lastCheckedRecovery = lastRecoveryId();
+        return rowsFromFormerPrimaries.size();
     }
 
     private List<JsonNode> recoveriesSince(long id) {
@@ -406,7 +410,7 @@ final class SoakRound {
                 .toList();
     }
 
-    private long lastRecovery() {
+    private long lastRecoveryId() {
         return environment.nodes().recoveries().stream()
                 .mapToLong(recovery -> recovery.path("id").asLong())
                 .max()
@@ -415,19 +419,19 @@ final class SoakRound {
 
     /** Only a failed server may have been recovered, and replaced only once. */
     private void checkRecoveries(Set<SandboxServer> faulted) {
-        List<JsonNode> since = recoveriesSince(lastCheckedRecovery);
-        String needless = since.stream()
+        List<JsonNode> newRecoveries = recoveriesSince(lastCheckedRecovery);
+        String healthyButRecovered = newRecoveries.stream()
                 .map(recovery -> recovery.path("failed").asText())
                 .filter(failed -> faulted.stream()
                         .noneMatch(server -> server.key().toString().equals(failed)))
                 .collect(Collectors.joining(", "));
-        require(needless.isEmpty(), "healthy servers were recovered: " + needless);
-        long replaced = since.stream()
+        require(healthyButRecovered.isEmpty(), "healthy servers were recovered: " + healthyButRecovered);
+        long replacementCount = newRecoveries.stream()
                 .filter(recovery -> !recovery.path("successor").asText("").isEmpty()
                         && recovery.path("failed")
                                 .asText()
                                 .equals(oldPrimary.key().toString()))
                 .count();
-        require(replaced <= 1, oldPrimary + " was replaced " + replaced + " times");
+        require(replacementCount <= 1, oldPrimary + " was replaced " + replacementCount + " times");
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.TestServers;
-import io.quorate.soak.Soak.Programme;
+import io.quorate.soak.Soak.SoakPlan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,54 +16,55 @@ import org.junit.jupiter.api.Test;
 
 class SoakTest {
 
-    private static Programme programme(long seed, int first, int count) {
-        return new Programme(ServerDistribution.MYSQL_8_4, Set.of(), seed, first, count, Duration.ZERO, List.of());
+    private static SoakPlan soakPlan(long seed, int first, int count) {
+        return new SoakPlan(ServerDistribution.MYSQL_8_4, Set.of(), seed, first, count, Duration.ZERO, List.of());
     }
 
     @Test
     void aRoundDependsOnlyOnItsSeedAndNumber() {
-        assertThat(programme(7, 31, 10).rounds())
-                .isEqualTo(programme(7, 1, 40).rounds().subList(30, 40))
-                .isNotEqualTo(programme(8, 31, 10).rounds());
+        assertThat(soakPlan(7, 31, 10).rounds())
+                .isEqualTo(soakPlan(7, 1, 40).rounds().subList(30, 40))
+                .isNotEqualTo(soakPlan(8, 31, 10).rounds());
     }
 
     @Test
-    void everyFaultComesOnceBeforeAnyRepeats() {
-        assertThat(programme(7, 1, Fault.values().length).rounds())
+    void everyFaultOccursOnceBeforeAnyFaultRepeats() {
+        assertThat(soakPlan(7, 1, Fault.values().length).rounds())
                 .extracting(RoundPlan::fault)
                 .containsExactlyInAnyOrder(Fault.values());
     }
 
     @Test
-    void theFixedSetIncludesEveryCircumstance() {
+    void theSoakItRoundsIncludeEveryCircumstance() {
         assertThat(SoakIT.programmes().stream()
-                        .flatMap(programme -> programme.rounds().stream())
+                        .flatMap(soakPlan -> soakPlan.rounds().stream())
                         .flatMap(round -> round.circumstances().keySet().stream()))
                 .contains(Circumstance.values());
     }
 
     @Test
-    void theScriptOfADrawnRoundReplaysIt() {
-        for (RoundPlan drawn : programme(7, 1, 60).rounds()) {
-            String script = (drawn.fault() + drawn.describeCircumstances()).split(" ")[0];
-            assertThat(RoundPlan.force(7, drawn.number(), ServerDistribution.MYSQL_8_4, script))
-                    .isEqualTo(drawn);
+    void theScriptOfARandomRoundReplaysIt() {
+        for (RoundPlan generated : soakPlan(7, 1, 60).rounds()) {
+            String script = (generated.fault() + generated.describeCircumstances()).split(" ")[0];
+            assertThat(RoundPlan.fromScript(7, generated.number(), ServerDistribution.MYSQL_8_4, script))
+                    .isEqualTo(generated);
         }
     }
 
     @Test
-    void aScriptThatCannotBePlayedIsRefused() {
-        assertThatThrownBy(() -> RoundPlan.force(7, 1, ServerDistribution.MYSQL_8_4, "PRIMARY_KILLED+SEVERAL_DOMAINS"))
+    void refusesAScriptWithAnIncompatibleCircumstanceOrWithoutAFault() {
+        assertThatThrownBy(() ->
+                        RoundPlan.fromScript(7, 1, ServerDistribution.MYSQL_8_4, "PRIMARY_KILLED+SEVERAL_DOMAINS"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("[SEVERAL_DOMAINS]");
-        assertThatThrownBy(() -> RoundPlan.force(7, 1, ServerDistribution.MYSQL_8_4, "TLS"))
+        assertThatThrownBy(() -> RoundPlan.fromScript(7, 1, ServerDistribution.MYSQL_8_4, "TLS"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("PRIMARY_KILLED");
     }
 
     @Test
     void aSoakThatRunsOutOfTimeFails() {
-        assertThatThrownBy(() -> Soak.play(TestServers.sandbox(), programme(7, 1, 3), round -> {}, failure -> {}))
+        assertThatThrownBy(() -> Soak.run(TestServers.sandbox(), soakPlan(7, 1, 3), round -> {}, failure -> {}))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("0 of 3");
     }

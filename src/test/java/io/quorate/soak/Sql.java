@@ -32,13 +32,13 @@ final class Sql {
         try (Connection connection = server.connect();
                 Statement statement = connection.createStatement()) {
             statement.execute(PLAIN_SESSION);
-            List<T> all = new ArrayList<>();
+            List<T> results = new ArrayList<>();
             try (ResultSet rows = statement.executeQuery(sql)) {
                 while (rows.next()) {
-                    all.add(reader.read(rows));
+                    results.add(reader.read(rows));
                 }
             }
-            return all;
+            return results;
         } catch (SQLException e) {
             throw new SandboxException(server + " failed to run `" + sql + "`: " + e.getMessage(), e);
         }

@@ -46,22 +46,22 @@ class GoldenFormsTest {
 
     @Test
     void everyChangeEncodesToItsGoldenForm() throws IOException {
-        List<String> now = new ArrayList<>();
+        List<String> currentEncodings = new ArrayList<>();
         for (Change change : StateCodecTest.examples()) {
-            now.add(text(StateCodec.encode(change)));
+            currentEncodings.add(text(StateCodec.encode(change)));
         }
-        assertThat(now).isEqualTo(golden("changes.txt"));
+        assertThat(currentEncodings).isEqualTo(golden("changes.txt"));
     }
 
     /** Covers the current encoding and the one from before recoveries recorded losses and failed hooks. */
     @ParameterizedTest
     @ValueSource(strings = {"changes.txt", "changes-before-losses.txt"})
     void everyGoldenChangeDecodes(String file) throws IOException {
-        List<Change> read = new ArrayList<>();
+        List<Change> decoded = new ArrayList<>();
         for (String line : golden(file)) {
-            read.add(StateCodec.decodeChange(bytes(line)));
+            decoded.add(StateCodec.decodeChange(bytes(line)));
         }
-        assertThat(read).isEqualTo(StateCodecTest.examples().subList(0, read.size()));
+        assertThat(decoded).isEqualTo(StateCodecTest.examples().subList(0, decoded.size()));
     }
 
     @Test

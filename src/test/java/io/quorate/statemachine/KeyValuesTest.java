@@ -39,7 +39,7 @@ class KeyValuesTest {
     }
 
     private static String reason(Outcome outcome) {
-        return outcome.fold(id -> "done", why -> why);
+        return outcome.fold(id -> "done", refusal -> refusal);
     }
 
     @Test
@@ -53,7 +53,7 @@ class KeyValuesTest {
     }
 
     @Test
-    void aConditionThatDoesNotHoldChangesNothingAndSaysWhy() {
+    void aWriteIsRefusedWithTheReasonIfItsConditionFails() {
         put("a", "1");
         assertThat(reason(apply(putIf(Condition.version("a", 7), "2"))))
                 .isEqualTo("key 'a' has version 1, expected version 7");
@@ -68,7 +68,7 @@ class KeyValuesTest {
     }
 
     @Test
-    void aConditionThatHoldsLetsTheWriteThrough() {
+    void aWriteIsAppliedIfItsConditionHolds() {
         assertThat(apply(putIf(Condition.absent("a"), "1")).isDone()).isTrue();
         assertThat(apply(putIf(Condition.version("a", 1), "2")).isDone()).isTrue();
         assertThat(apply(putIf(hasValue("a", "2"), "3")).isDone()).isTrue();
@@ -121,12 +121,12 @@ class KeyValuesTest {
         for (int i = 0; i < 10_000; i++) {
             put("k" + i % 10, Integer.toString(i));
             if (i % 777 == 0) {
-                for (long seen : List.of(0L, i / 2L, i - 2_000L, (long) i)) {
+                for (long sinceRevision : List.of(0L, i / 2L, i - 2_000L, (long) i)) {
                     state.keyValues()
-                            .since(Math.max(0, seen))
+                            .since(Math.max(0, sinceRevision))
                             .ifPresent(writes -> assertThat(writes)
                                     .extracting(KeyWrite::revision)
-                                    .hasSize((int) (state.keyValues().revision() - Math.max(0, seen)))
+                                    .hasSize((int) (state.keyValues().revision() - Math.max(0, sinceRevision)))
                                     .isSorted());
                 }
             }
@@ -169,22 +169,22 @@ class KeyValuesTest {
 
     @Test
     void earlierStatesAreImmutable() {
-        List<ReplicatedState> old = new ArrayList<>();
+        List<ReplicatedState> earlierStates = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             put("k" + i, "v");
-            old.add(state);
+            earlierStates.add(state);
         }
         for (int i = 0; i < 100; i++) {
-            assertThat(old.get(i).keyValues().size()).isEqualTo(i + 1);
+            assertThat(earlierStates.get(i).keyValues().size()).isEqualTo(i + 1);
         }
     }
 
     @Test
     void aTruncatedChangeIsRefusedWithAClearMessage() {
-        byte[] whole = StateCodec.encode(new PutKeyValues(new TreeMap<>(Map.of("key", "value"))));
-        for (int length = 1; length < whole.length; length++) {
-            byte[] part = java.util.Arrays.copyOf(whole, length);
-            org.assertj.core.api.Assertions.assertThatThrownBy(() -> StateCodec.decodeChange(part))
+        byte[] encoded = StateCodec.encode(new PutKeyValues(new TreeMap<>(Map.of("key", "value"))));
+        for (int length = 1; length < encoded.length; length++) {
+            byte[] truncated = java.util.Arrays.copyOf(encoded, length);
+            org.assertj.core.api.Assertions.assertThatThrownBy(() -> StateCodec.decodeChange(truncated))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("cannot decode " + length + " bytes");
         }

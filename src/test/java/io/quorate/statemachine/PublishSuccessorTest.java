@@ -42,10 +42,10 @@ class PublishSuccessorTest {
     void aRecoveryThatEndedPublishesNothing() {
         state = apply(state, resolve("u1"));
 
-        Transition late = publish("u1", "db2:3306").applyTo(state);
+        Transition latePublication = publish("u1", "db2:3306").applyTo(state);
 
-        assertThat(late.state()).isEqualTo(state);
-        assertThat(reason(late)).contains("recovery u1 is not running");
+        assertThat(latePublication.state()).isEqualTo(state);
+        assertThat(reason(latePublication)).contains("recovery u1 is not running");
     }
 
     @Test
@@ -54,13 +54,13 @@ class PublishSuccessorTest {
         state = apply(state, register("u2", 8));
         state = apply(state, publish("u2", "db3:3306"));
 
-        Transition late = publish("u1", "db2:3306").applyTo(state);
+        Transition latePublication = publish("u1", "db2:3306").applyTo(state);
 
-        assertThat(late.state().keyValues().get(KEY)).contains("db3:3306");
+        assertThat(latePublication.state().keyValues().get(KEY)).contains("db3:3306");
     }
 
     private static String reason(Transition transition) {
-        return transition.outcome().fold(id -> "done", why -> why);
+        return transition.outcome().fold(id -> "done", refusal -> refusal);
     }
 
     private static ReplicatedState apply(ReplicatedState before, Change change) {

@@ -45,23 +45,23 @@ public final class RandomChanges {
     }
 
     /** One change of each kind, in random order. */
-    public List<Change> round() {
+    public List<Change> oneOfEachKind() {
         List<Change> changes = new ArrayList<>();
-        StateCodec.NAMES.values().forEach(kind -> changes.add((Change) value(kind)));
+        StateCodec.NAMES.values().forEach(kind -> changes.add((Change) randomValue(kind)));
         Collections.shuffle(changes, random);
         return changes;
     }
 
-    private Object value(Type type) {
+    private Object randomValue(Type type) {
         if (type instanceof ParameterizedType generic) {
-            return container((Class<?>) generic.getRawType(), generic.getActualTypeArguments());
+            return randomContainer((Class<?>) generic.getRawType(), generic.getActualTypeArguments());
         }
         Class<?> plain = (Class<?>) type;
         if (plain.isEnum()) {
             return pick(List.of(plain.getEnumConstants()));
         }
         if (plain.isRecord()) {
-            return composite(plain);
+            return randomRecord(plain);
         }
         // Mostly a few ordinary values, so that changes refer to what earlier changes created.
         boolean isEdgeCase = random.nextInt(8) == 0;
@@ -79,8 +79,8 @@ public final class RandomChanges {
         };
     }
 
-    private Object container(Class<?> kind, Type[] elements) {
-        List<Object> items = Stream.generate(() -> value(elements[0]))
+    private Object randomContainer(Class<?> kind, Type[] elements) {
+        List<Object> items = Stream.generate(() -> randomValue(elements[0]))
                 .limit(random.nextInt(3))
                 .toList();
         if (kind == Optional.class) {
@@ -88,21 +88,22 @@ public final class RandomChanges {
         }
         if (Map.class.isAssignableFrom(kind)) {
             Map<Object, Object> map = new TreeMap<>();
-            items.forEach(key -> map.put(key, value(elements[1])));
+            items.forEach(key -> map.put(key, randomValue(elements[1])));
             return map;
         }
         return kind == List.class ? items : new TreeSet<>(items);
     }
 
     /** Retries with new random values while the constructor rejects them. */
-    private Object composite(Class<?> type) {
+    private Object randomRecord(Class<?> type) {
         List<RecordComponent> parts = List.of(type.getRecordComponents());
         for (int attempt = 1; ; attempt++) {
             try {
                 Constructor<?> constructor = type.getDeclaredConstructor(
                         parts.stream().map(RecordComponent::getType).toArray(Class<?>[]::new));
-                return constructor.newInstance(
-                        parts.stream().map(part -> value(part.getGenericType())).toArray());
+                return constructor.newInstance(parts.stream()
+                        .map(part -> randomValue(part.getGenericType()))
+                        .toArray());
             } catch (ReflectiveOperationException e) {
                 if (!(e instanceof InvocationTargetException) || attempt == 100) {
                     throw new IllegalStateException("cannot build a " + type, e);

@@ -43,15 +43,18 @@ class RecoveryChangeTest {
     @Test
     void aRunningRecoveryBlocksOthersEvenAfterThePeriod() {
         recover("u1", DB1, "db1:3306", false, AT);
-        Instant late = AT.plus(HOUR).plus(HOUR);
-        assertThat(reason(recover("u2", DB2, "db1:3306", false, late))).endsWith("is running");
-        assertThat(reason(recover("u3", DB1, "db1:3306", true, late))).endsWith("is running");
+        Instant afterBlockPeriod = AT.plus(HOUR).plus(HOUR);
+        assertThat(reason(recover("u2", DB2, "db1:3306", false, afterBlockPeriod)))
+                .endsWith("is running");
+        assertThat(reason(recover("u3", DB1, "db1:3306", true, afterBlockPeriod)))
+                .endsWith("is running");
         resolve("u1", Optional.empty());
-        assertThat(recover("u4", DB2, "db1:3306", false, late).isDone()).isTrue();
+        assertThat(recover("u4", DB2, "db1:3306", false, afterBlockPeriod).isDone())
+                .isTrue();
     }
 
     @Test
-    void aForcedRecoveryWaitsForARunningOneButNotForAnEndedOne() {
+    void aForcedRecoveryIsRefusedOnlyWhileAnotherRecoveryIsRunning() {
         recover("u1", DB1, "db1:3306", false, AT);
         assertThat(recover("u2", DB1, "db1:3306", true, AT.plusSeconds(1)).isDone())
                 .isFalse();

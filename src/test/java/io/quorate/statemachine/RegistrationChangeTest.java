@@ -21,10 +21,10 @@ class RegistrationChangeTest {
     private String apply(Change change) {
         Transition transition = change.applyTo(state);
         state = transition.state();
-        return transition.outcome().fold(id -> "done", why -> why);
+        return transition.outcome().fold(id -> "done", refusal -> refusal);
     }
 
-    private static <V> V of(Map<String, V> map, String name) {
+    private static <V> V entryOf(Map<String, V> map, String name) {
         return Optional.ofNullable(map.get(name)).orElseThrow();
     }
 
@@ -44,7 +44,7 @@ class RegistrationChangeTest {
     void aSubmissionReplacesThePoolsMembers() {
         apply(pool("db1", "db2"));
         apply(pool("db3"));
-        assertThat(of(state.registrations().pools(), "readers").members())
+        assertThat(entryOf(state.registrations().pools(), "readers").members())
                 .containsExactly(new InstanceKey("db3", 3306));
         apply(pool());
         assertThat(state.registrations().pools()).isEmpty();
@@ -57,7 +57,7 @@ class RegistrationChangeTest {
         assertThat(apply(new AcquireAccessToken("t", "d1", AT.plusSeconds(5)))).isEqualTo("done");
         assertThat(apply(new AcquireAccessToken("t", "d2", AT.plusSeconds(6))))
                 .isEqualTo("the access token was already used");
-        Registrations.AccessToken token = of(state.registrations().accessTokens(), "t");
+        Registrations.AccessToken token = entryOf(state.registrations().accessTokens(), "t");
         assertThat(token.accepts("d1", AT.plusSeconds(3599))).isTrue();
         assertThat(token.accepts("d1", AT.plusSeconds(3600))).isFalse();
         assertThat(token.accepts("d2", AT.plusSeconds(10))).isFalse();
@@ -74,7 +74,7 @@ class RegistrationChangeTest {
         assertThat(apply(new AcquireAccessToken("r", "d2", AT.plusSeconds(9999))))
                 .isEqualTo("done");
         assertThat(apply(new AcquireAccessToken("x", "d", AT))).isEqualTo("no such access token");
-        assertThat(of(state.registrations().accessTokens(), "r").secretDigests())
+        assertThat(entryOf(state.registrations().accessTokens(), "r").secretDigests())
                 .hasSize(2);
     }
 

@@ -44,8 +44,8 @@ class ServerMetadataTest {
 
     @Test
     void aClusterAliasChangesNoServersMetadata() {
-        ServerMetadata named = after(ServerMetadata.EMPTY, new MetadataChange.SetAliasOverride("db1:3306", "shop"));
-        assertThat(named.changedSince(ServerMetadata.EMPTY)).isEmpty();
+        ServerMetadata withAlias = after(ServerMetadata.EMPTY, new MetadataChange.SetAliasOverride("db1:3306", "shop"));
+        assertThat(withAlias.changedSince(ServerMetadata.EMPTY)).isEmpty();
     }
 
     @Test
@@ -55,20 +55,20 @@ class ServerMetadataTest {
         ServerMetadata serverMetadata = ServerMetadata.EMPTY;
         for (int round = 0; round < 200; round++) {
             ServerMetadata before = serverMetadata;
-            Set<InstanceKey> touched = new HashSet<>();
+            Set<InstanceKey> changedServers = new HashSet<>();
             for (int i = random.nextInt(6); i > 0; i--) {
                 int server = random.nextInt(12);
-                touched.add(db(server));
+                changedServers.add(db(server));
                 serverMetadata = after(
                         serverMetadata,
                         random.nextBoolean()
                                 ? new MetadataChange.PutTag(db(server), "t", Integer.toString(random.nextInt()))
                                 : new MetadataChange.DeleteTag(db(server), "t"));
             }
-            ServerMetadata now = serverMetadata;
-            touched.removeIf(key ->
-                    now.annotationsOf(key, Optional.empty()).equals(before.annotationsOf(key, Optional.empty())));
-            assertThat(now.changedSince(before)).as("seed %d", seed).isEqualTo(touched);
+            ServerMetadata current = serverMetadata;
+            changedServers.removeIf(key ->
+                    current.annotationsOf(key, Optional.empty()).equals(before.annotationsOf(key, Optional.empty())));
+            assertThat(current.changedSince(before)).as("seed %d", seed).isEqualTo(changedServers);
         }
     }
 }

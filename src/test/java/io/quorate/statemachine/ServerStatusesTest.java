@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class ServerStatusesTest {
 
     private final FakeLog log = new FakeLog();
-    private final PastRecoveries past = new PastRecoveries(log);
+    private final PastRecoveries recoveries = new PastRecoveries(log);
 
     @BeforeEach
     void migrate() {
@@ -37,7 +37,7 @@ class ServerStatusesTest {
         return log.state().recoveries().servers().of(key(server));
     }
 
-    private boolean set(String uid, String server, Event event) {
+    private boolean recordEvent(String uid, String server, Event event) {
         return log.propose(new RecoveryChange.SetServerStatus(uid, key(server), event, NOW, ""))
                 .toCompletableFuture()
                 .join()
@@ -51,30 +51,30 @@ class ServerStatusesTest {
 
     @Test
     void aFailoversLogEntriesAdvanceTheServerStatuses() {
-        String uid = past.begun(RecoveryKind.PRIMARY, "db1");
+        String uid = recoveries.addRunning(RecoveryKind.PRIMARY, "db1");
         promote(uid, "db2");
         assertThat(status("db1")).map(ServerStatus::state).contains(State.REPLACING);
         log.propose(
                 new RecoveryChange.PublishSuccessor(uid, new TreeMap<>(Map.of("shop", "db2:3306")), new TreeSet<>()));
         assertThat(status("db1")).map(ServerStatus::state).contains(State.FENCE_PENDING);
-        assertThat(set(uid, "db1", Event.FENCED)).isTrue();
-        past.ended(uid, "db2", "db3");
+        assertThat(recordEvent(uid, "db1", Event.FENCED)).isTrue();
+        recoveries.complete(uid, "db2", "db3");
         assertThat(status("db1")).map(ServerStatus::state).contains(State.FENCED);
         assertThat(status("db3")).map(ServerStatus::state).contains(State.LOST);
     }
 
     @Test
     void timelineMessagesHaveNoEffect() {
-        String uid = past.recovered("db1", "db2");
+        String uid = recoveries.addCompleted("db1", "db2");
         log.propose(new RecordSteps(uid, List.of(new RecordSteps.Step(NOW, "db1:3306 rejoined"))));
         assertThat(status("db1")).map(ServerStatus::isFenced).contains(true);
     }
 
     @Test
-    void aFenceOutlivesItsRecoveryAndFollowsThePrimary() {
+    void aFenceRemainsAfterItsRecoveryExpiresAndTracksTheCurrentPrimary() {
         log.propose(new FleetChange.Discover(new TreeSet<>(Set.of(key("db1")))));
-        String uid = past.recovered("db1", "db2");
-        past.recovered("db2", "db3");
+        String uid = recoveries.addCompleted("db1", "db2");
+        recoveries.addCompleted("db2", "db3");
         Instant later = NOW.plus(Duration.ofDays(400));
         log.propose(new HousekeepingChange.RemoveLapsed(later, later, later));
         log.propose(new ClusterChange.Follow("db3:3306", "db4:3306", ""));
@@ -85,33 +85,33 @@ class ServerStatusesTest {
                 .contains(key("db4"));
         assertThat(status("db2")).as("no longer monitored").isEmpty();
         assertThat(StateCodec.decodeState(StateCodec.encode(log.state()))).isEqualTo(log.state());
-        assertThat(set(uid, "db1", Event.RELEASED)).isTrue();
+        assertThat(recordEvent(uid, "db1", Event.RELEASED)).isTrue();
     }
 
     @Test
     void aServerIsUnfencedBeforeItIsPromotedAgain() {
-        String first = past.recovered("db1", "db2");
-        promote(past.begun(RecoveryKind.TAKEOVER, "db2"), "db1");
-        assertThat(set(first, "db1", Event.FENCE)).isFalse();
+        String first = recoveries.addCompleted("db1", "db2");
+        promote(recoveries.addRunning(RecoveryKind.TAKEOVER, "db2"), "db1");
+        assertThat(recordEvent(first, "db1", Event.FENCE)).isFalse();
         assertThat(status("db1")).isEmpty();
     }
 
     @Test
     void outdatedEventsAreRefused() {
-        String first = past.recovered("db1", "db2");
-        assertThat(set(first, "db1", Event.RELEASED)).isTrue();
-        assertThat(set(first, "db1", Event.FENCED)).isFalse();
-        String second = past.recovered("db1", "db3");
-        assertThat(set(first, "db1", Event.REJOINED)).isFalse();
-        assertThat(set(second, "db1", Event.LOST)).isFalse();
+        String first = recoveries.addCompleted("db1", "db2");
+        assertThat(recordEvent(first, "db1", Event.RELEASED)).isTrue();
+        assertThat(recordEvent(first, "db1", Event.FENCED)).isFalse();
+        String second = recoveries.addCompleted("db1", "db3");
+        assertThat(recordEvent(first, "db1", Event.REJOINED)).isFalse();
+        assertThat(recordEvent(second, "db1", Event.LOST)).isFalse();
         assertThat(status("db1")).map(ServerStatus::isFenced).contains(true);
     }
 
     @Test
-    void onlyAFailoverWithASuccessorFences() {
-        past.recovered("db1", "");
-        past.recovered(RecoveryKind.TAKEOVER, "db2", "db3");
-        past.recovered(RecoveryKind.INTERMEDIATE_SOURCE, "db4", "db5");
+    void onlyAFailoverWithASuccessorFencesTheFailedServer() {
+        recoveries.addCompleted("db1", "");
+        recoveries.addCompleted(RecoveryKind.TAKEOVER, "db2", "db3");
+        recoveries.addCompleted(RecoveryKind.INTERMEDIATE_SOURCE, "db4", "db5");
         assertThat(log.state().recoveries().servers().all()).noneMatch(ServerStatus::isFenced);
     }
 }

@@ -32,7 +32,7 @@ class StateCodecTest {
 
     private static final Instant AT = Instant.parse("2026-03-01T10:15:30.123456789Z");
     private static final InstanceKey DB1 = new InstanceKey("db1", 3306);
-    private static final InstanceKey V6 = new InstanceKey("2001:db8::1", 3307);
+    private static final InstanceKey IPV6_SERVER = new InstanceKey("2001:db8::1", 3307);
     private static final FailureSummary FAILURE = new FailureSummary(
             DB1,
             "DeadMaster",
@@ -43,24 +43,25 @@ class StateCodecTest {
             "",
             true,
             false,
-            List.of(V6),
+            List.of(IPV6_SERVER),
             "");
 
     /** One of each kind of change in format 1; the golden files hold their encodings. */
     static List<Change> examples() {
         return List.of(
-                new FleetChange.Discover(new TreeSet<>(List.of(DB1, V6))),
-                new FleetChange.Forget(List.of(V6), AT),
-                new MetadataChange.BeginDowntime(new Downtime(V6, "me", "why \u00e9", AT, AT.plusSeconds(60))),
+                new FleetChange.Discover(new TreeSet<>(List.of(DB1, IPV6_SERVER))),
+                new FleetChange.Forget(List.of(IPV6_SERVER), AT),
+                new MetadataChange.BeginDowntime(new Downtime(IPV6_SERVER, "me", "why \u00e9", AT, AT.plusSeconds(60))),
                 new MetadataChange.EndDowntime(DB1),
                 new MetadataChange.BeginMaintenance(DB1, "me", "move", AT, Optional.of(AT.plusSeconds(5))),
-                new MetadataChange.LockServers(new TreeSet<>(List.of(DB1, V6)), "me", "move", AT, AT.plusSeconds(30)),
+                new MetadataChange.LockServers(
+                        new TreeSet<>(List.of(DB1, IPV6_SERVER)), "me", "move", AT, AT.plusSeconds(30)),
                 new MetadataChange.RenewLocks(new TreeSet<>(List.of(1L)), AT, AT.plusSeconds(60)),
                 new MetadataChange.EndMaintenance(1),
                 new MetadataChange.UnlockServers(new TreeSet<>(List.of(2L, 3L))),
-                new MetadataChange.RegisterCandidate(V6, PromotionRule.PREFER_NOT, AT),
-                new MetadataChange.WithdrawCandidate(V6),
-                new MetadataChange.PutTag(V6, "role", ""),
+                new MetadataChange.RegisterCandidate(IPV6_SERVER, PromotionRule.PREFER_NOT, AT),
+                new MetadataChange.WithdrawCandidate(IPV6_SERVER),
+                new MetadataChange.PutTag(IPV6_SERVER, "role", ""),
                 new MetadataChange.DeleteTag(DB1, "role"),
                 new MetadataChange.SetUnresolvedName(DB1, "vip"),
                 new MetadataChange.SetAliasOverride("db1:3306", "orders"),
@@ -68,17 +69,17 @@ class StateCodecTest {
                 new RecoveryChange.RegisterRecovery(
                         "u1", RecoveryKind.PRIMARY, FAILURE, "n1", 7, 1, false, AT, Duration.ofHours(1)),
                 new RecoveryChange.RecordIntent(
-                        "u1", 7, new RecoveryRecord.RecoveryIntent(List.of(V6), Optional.of(V6))),
+                        "u1", 7, new RecoveryRecord.RecoveryIntent(List.of(IPV6_SERVER), Optional.of(IPV6_SERVER))),
                 new RecoveryChange.RecordSteps("u1", List.of(new RecoveryChange.RecordSteps.Step(AT, "stopped"))),
                 new RecoveryChange.ResolveRecovery(
                         "u1",
                         new RecoveryRecord.Result(
                                 true,
-                                Optional.of(V6),
+                                Optional.of(IPV6_SERVER),
                                 "",
                                 "MasterRecoveryGTID",
                                 BinlogCoordinates.binary("bin.000002", 4),
-                                List.of(V6),
+                                List.of(IPV6_SERVER),
                                 List.of(),
                                 List.of()),
                         AT.plusSeconds(1)),
@@ -103,7 +104,8 @@ class StateCodecTest {
                                 KeyValueChange.Condition.absent("lock")),
                         new TreeMap<>(java.util.Map.of("lock", "n1 \u20ac", "empty", "")),
                         new TreeSet<>(List.of("mysql/master/orders", "nothing"))),
-                new RegistrationChange.SubmitPool("readers", new TreeSet<>(List.of(DB1, V6)), AT, AT.plusSeconds(3600)),
+                new RegistrationChange.SubmitPool(
+                        "readers", new TreeSet<>(List.of(DB1, IPV6_SERVER)), AT, AT.plusSeconds(3600)),
                 new RegistrationChange.PutHostAttribute("*", "orders.domain", "db1:3306", AT),
                 new RegistrationChange.RecordInjectedPseudoGtid("db1:3306", AT),
                 new RegistrationChange.GenerateAccessToken(
@@ -112,20 +114,21 @@ class StateCodecTest {
                 new RecoveryChange.MarkHooksPending("u1"),
                 new RecoveryChange.CompleteHooks("u1"),
                 new AuditChange.RecordAudits(List.of(
-                        new AuditChange.Entry(AT, "begin-downtime", Optional.of(V6), "me@10.0.0.9", "Downtime begun"),
+                        new AuditChange.Entry(
+                                AT, "begin-downtime", Optional.of(IPV6_SERVER), "me@10.0.0.9", "Downtime begun"),
                         new AuditChange.Entry(AT, "ack-all-recoveries", Optional.empty(), "", "seen"))),
                 new TopologyChange.RecordTopologies(new TopologySnapshot(
                         AT,
                         List.of(
                                 new TopologySnapshot.Placement(DB1, Optional.empty(), "db1:3306"),
-                                new TopologySnapshot.Placement(V6, Optional.of(DB1), "db1:3306")))),
+                                new TopologySnapshot.Placement(IPV6_SERVER, Optional.of(DB1), "db1:3306")))),
                 new OperationChange.BeginOperation("r1", "relocate db2:3306", "ab12", "n1", AT),
                 new OperationChange.EndOperation(
                         "r1",
                         new OperationRegistry.Ending(
                                 List.of(DB1),
-                                new TreeMap<>(Map.of(V6, "it lags")),
-                                new TreeMap<>(Map.of(V6, "not begun")),
+                                new TreeMap<>(Map.of(IPV6_SERVER, "it lags")),
+                                new TreeMap<>(Map.of(IPV6_SERVER, "not begun")),
                                 Optional.of(DB1),
                                 Optional.empty()),
                         AT),
@@ -136,7 +139,7 @@ class StateCodecTest {
                         "u1",
                         new TreeMap<>(Map.of("mysql/master/orders", "db3:3306")),
                         new TreeSet<>(List.of("mysql/master/orders/ipv4"))),
-                new ClusterChange.Identify("db1:3306", "c-7f3a", "orders", new TreeSet<>(List.of(DB1, V6))),
+                new ClusterChange.Identify("db1:3306", "c-7f3a", "orders", new TreeSet<>(List.of(DB1, IPV6_SERVER))),
                 new ClusterChange.Identify("db9:3306", "c-19ce", "db9:3306", new TreeSet<>()),
                 new ClusterChange.Review("db1:3306", "shop", new TreeSet<>(List.of(DB1))),
                 new ClusterChange.SetPolicy("c-7f3a", false, new TreeMap<>(Map.of("recoverPrimary", "false"))),
@@ -149,13 +152,13 @@ class StateCodecTest {
     @Test
     void everyKindOfChangeHasANameAndEitherAnExampleOrANewerFormat() {
         Set<Class<?>> kinds = new HashSet<>();
-        for (Class<?> group : Change.class.getPermittedSubclasses()) {
-            kinds.addAll(List.of(group.getPermittedSubclasses()));
+        for (Class<?> category : Change.class.getPermittedSubclasses()) {
+            kinds.addAll(List.of(category.getPermittedSubclasses()));
         }
-        Set<Class<?>> shown = new HashSet<>();
-        examples().forEach(change -> shown.add(change.getClass()));
+        Set<Class<?>> kindsWithExample = new HashSet<>();
+        examples().forEach(change -> kindsWithExample.add(change.getClass()));
         assertThat(kinds)
-                .filteredOn(kind -> !shown.contains(kind))
+                .filteredOn(kind -> !kindsWithExample.contains(kind))
                 .allSatisfy(kind ->
                         assertThat(kind.getMethod("format").getDeclaringClass()).isNotEqualTo(Change.class));
         assertThat(new HashSet<>(StateCodec.NAMES.values())).isEqualTo(kinds);
@@ -193,21 +196,21 @@ class StateCodecTest {
     }
 
     @Test
-    void anEndingThatAnOlderVersionStoredHasNoRecovery() throws IOException {
+    void anOperationResultStoredByAnOlderVersionHasNoRecoveryUid() throws IOException {
         Change change = new OperationChange.EndOperation("r1", OperationRegistry.Ending.recorded("u1"), AT);
-        CBORMapper plain = new CBORMapper();
-        ObjectNode older = (ObjectNode) plain.readTree(StateCodec.encode(change));
+        CBORMapper cborMapper = new CBORMapper();
+        ObjectNode older = (ObjectNode) cborMapper.readTree(StateCodec.encode(change));
         ((ObjectNode) older.get("ending")).remove("recovery");
         OperationChange.EndOperation read =
-                (OperationChange.EndOperation) StateCodec.decodeChange(plain.writeValueAsBytes(older));
+                (OperationChange.EndOperation) StateCodec.decodeChange(cborMapper.writeValueAsBytes(older));
         assertThat(read.ending().recovery()).isEmpty();
     }
 
     @Test
     void aChangeOfANewerVersionIsRefusedWithTheRemedy() throws IOException {
-        CBORMapper plain = new CBORMapper();
-        byte[] newer = plain.writeValueAsBytes(
-                plain.createObjectNode().put("op", "bless-cluster").put("by", "me"));
+        CBORMapper cborMapper = new CBORMapper();
+        byte[] newer = cborMapper.writeValueAsBytes(
+                cborMapper.createObjectNode().put("op", "bless-cluster").put("by", "me"));
         assertThatThrownBy(() -> StateCodec.decodeChange(newer))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage(

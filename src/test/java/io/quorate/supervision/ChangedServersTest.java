@@ -24,39 +24,40 @@ class ChangedServersTest {
 
     private final FakeLog log = new FakeLog();
 
-    private Set<InstanceKey> after(Change change) {
+    private Set<InstanceKey> changedBy(Change change) {
         ReplicatedState before = log.state();
         log.propose(change);
         return ChangedServers.between(before, log.state());
     }
 
     @Test
-    void anOperationHasFinishedWithServersWhenItUnlocksThem() {
+    void reportsServersAsChangedWhenAnOperationUnlocksThem() {
         Set<InstanceKey> locked = Set.of(DB1, DB2);
-        assertThat(after(new LockServers(
+        assertThat(changedBy(new LockServers(
                         new TreeSet<>(locked), "n1", "relocate", Topologies.NOW, Topologies.NOW.plusSeconds(30))))
                 .isEmpty();
         TreeSet<Long> ids = new TreeSet<>();
         log.state().notes().maintenances().values().forEach(lock -> ids.add(lock.id()));
-        assertThat(after(new PutTag(DB1, "a", "b"))).isEmpty();
-        assertThat(after(new UnlockServers(ids))).isEqualTo(locked);
+        assertThat(changedBy(new PutTag(DB1, "a", "b"))).isEmpty();
+        assertThat(changedBy(new UnlockServers(ids))).isEqualTo(locked);
     }
 
     @Test
     void aNewPrimaryIsProbedBeforeItsRecoveryHasEnded() {
-        after(new ClusterChange.Identify("db1:3306", "c1", "shop", new TreeSet<>(Set.of(DB1, DB2))));
-        assertThat(after(new ClusterChange.Follow("db1:3306", "db2:3306", ""))).containsExactly(DB2);
+        changedBy(new ClusterChange.Identify("db1:3306", "c1", "shop", new TreeSet<>(Set.of(DB1, DB2))));
+        assertThat(changedBy(new ClusterChange.Follow("db1:3306", "db2:3306", "")))
+                .containsExactly(DB2);
     }
 
     @Test
     void allParticipantsOfAnEndedRecoveryAreProbed() {
-        Set<InstanceKey> touched = new HashSet<>();
+        Set<InstanceKey> changedServers = new HashSet<>();
         ReplicatedState[] last = {log.state()};
         log.onApplied(state -> {
-            touched.addAll(ChangedServers.between(last[0], state));
+            changedServers.addAll(ChangedServers.between(last[0], state));
             last[0] = state;
         });
-        new PastRecoveries(log).recovered("db1", "db2");
-        assertThat(touched).containsExactlyInAnyOrder(DB1, DB2);
+        new PastRecoveries(log).addCompleted("db1", "db2");
+        assertThat(changedServers).containsExactlyInAnyOrder(DB1, DB2);
     }
 }

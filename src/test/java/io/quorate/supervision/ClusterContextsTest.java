@@ -35,13 +35,16 @@ class ClusterContextsTest {
             .applyTo(ReplicatedState.EMPTY)
             .state();
 
-    private Diagnosis diagnose(String drawing, String elsewhere) {
+    private Diagnosis diagnose(String topologyText, String otherTopologyText) {
         AnalysisMemory memory = AnalysisMemory.startingAt(Topologies.NOW.minusSeconds(30));
-        for (Instant at : List.of(Topologies.NOW.minusSeconds(5), Topologies.NOW)) {
-            Topology seen = Topologies.parse(at.equals(Topologies.NOW) ? drawing : drawing.replace("io-error", ""), at);
-            memory = memory.after(seen, ClusterContexts.of(seen, state, Topologies.parse(elsewhere, at)::member));
+        for (Instant probeTime : List.of(Topologies.NOW.minusSeconds(5), Topologies.NOW)) {
+            Topology observed = Topologies.parse(
+                    probeTime.equals(Topologies.NOW) ? topologyText : topologyText.replace("io-error", ""), probeTime);
+            memory = memory.after(
+                    observed,
+                    ClusterContexts.of(observed, state, Topologies.parse(otherTopologyText, probeTime)::member));
         }
-        Topology topology = Topologies.parse(drawing);
+        Topology topology = Topologies.parse(topologyText);
         return Analyzer.examine(
                 topology.member(DB1).orElseThrow(),
                 topology,
@@ -59,7 +62,7 @@ class ClusterContextsTest {
     }
 
     @Test
-    void noRecoveryAddsASecondWriter() {
+    void aFailureIsNotActionableIfTheClusterHasAnotherWritablePrimary() {
         for (String failure : List.of("db1 read-only\n+ db2", "db1 refused failing=20s seen=1h\n+ db2 io-error")) {
             assertThat(diagnose(failure, "db3").isActionable()).as(failure).isFalse();
             assertThat(diagnose(failure, "db3 read-only").isActionable())

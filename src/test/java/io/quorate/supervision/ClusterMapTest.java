@@ -23,7 +23,7 @@ class ClusterMapTest {
     }
 
     @Test
-    void aReplicaBelongsToTheClusterOfItsSourceBeforeThatWasSeen() {
+    void aReplicaJoinsItsSourcesClusterEvenIfTheSourceIsNotProbedYet() {
         map.place(key("b"), Optional.of(key("a")));
         assertThat(map.clusterOf(key("b"))).contains("a:3306");
         assertThat(map.clusterOf(key("a"))).contains("a:3306");
@@ -47,7 +47,7 @@ class ClusterMapTest {
     }
 
     @Test
-    void coPrimariesKeepTheNameOneOfThemHad() {
+    void coPrimariesKeepTheExistingClusterName() {
         map.place(key("b"), Optional.empty());
         map.place(key("a"), Optional.of(key("b")));
         map.place(key("b"), Optional.of(key("a")));
@@ -87,17 +87,17 @@ class ClusterMapTest {
         for (int i = 0; i < 2_000; i++) {
             InstanceKey moved = keys.get(random.nextInt(keys.size()));
             InstanceKey source = keys.get(random.nextInt(keys.size()));
-            boolean isHead = source.equals(moved) || random.nextInt(4) == 0;
-            map.place(moved, isHead ? Optional.empty() : Optional.of(source));
-            if (isHead) {
+            boolean isRoot = source.equals(moved) || random.nextInt(4) == 0;
+            map.place(moved, isRoot ? Optional.empty() : Optional.of(source));
+            if (isRoot) {
                 sources.remove(moved);
             } else {
                 sources.put(moved, source);
             }
             int step = i;
-            sources.forEach((replica, above) -> assertThat(map.clusterOf(replica))
-                    .as("%s below %s, seed %d, step %d", replica, above, seed, step)
-                    .isEqualTo(map.clusterOf(above)));
+            sources.forEach((replica, replicaSource) -> assertThat(map.clusterOf(replica))
+                    .as("%s below %s, seed %d, step %d", replica, replicaSource, seed, step)
+                    .isEqualTo(map.clusterOf(replicaSource)));
         }
     }
 

@@ -24,22 +24,23 @@ import org.junit.jupiter.api.Test;
 /** In {@code observed("db1", primaryState, "db1 db2 -db3")}, a minus marks an unreachable server. */
 class ClusterMatcherTest {
 
-    private final AtomicInteger made = new AtomicInteger();
-    private final ClusterMatcher matcher = new ClusterMatcher(() -> "id" + made.incrementAndGet());
+    private final AtomicInteger idCounter = new AtomicInteger();
+    private final ClusterMatcher matcher = new ClusterMatcher(() -> "id" + idCounter.incrementAndGet());
     private ReplicatedState state = ReplicatedState.EMPTY;
     private Instant now = Instant.parse("2026-03-01T10:00:00Z");
-    private Set<InstanceKey> busy = Set.of();
+    private Set<InstanceKey> serversInRecovery = Set.of();
 
-    private static ClusterMatcher.Observed seen(String name, ClusterMatcher.PrimaryState primaryState, String members) {
-        return called(name + ":3306", name, primaryState, members);
+    private static ClusterMatcher.Observed observed(
+            String name, ClusterMatcher.PrimaryState primaryState, String members) {
+        return withAlias(name + ":3306", name, primaryState, members);
     }
 
-    private static ClusterMatcher.Observed called(
+    private static ClusterMatcher.Observed withAlias(
             String alias, String name, ClusterMatcher.PrimaryState primaryState, String members) {
-        return claiming(alias, alias, name, primaryState, members);
+        return withClaimedAlias(alias, alias, name, primaryState, members);
     }
 
-    private static ClusterMatcher.Observed claiming(
+    private static ClusterMatcher.Observed withClaimedAlias(
             String claimedAlias, String alias, String name, ClusterMatcher.PrimaryState primaryState, String members) {
         return new ClusterMatcher.Observed(
                 name + ":3306",
@@ -59,10 +60,11 @@ class ClusterMatcherTest {
     }
 
     /** Matches the same topologies once a second for the given time, and applies the changes. */
-    private void watch(Duration time, ClusterMatcher.Observed... clusters) {
+    private void matchFor(Duration time, ClusterMatcher.Observed... clusters) {
         Set<InstanceKey> known = keys("db1 db2 db3 db4 db5");
         for (Instant end = now.plus(time); !now.isAfter(end); now = now.plusSeconds(1)) {
-            for (ClusterChange change : matcher.changes(List.of(clusters), state.clusters(), known, busy, now)) {
+            for (ClusterChange change :
+                    matcher.changes(List.of(clusters), state.clusters(), known, serversInRecovery, now)) {
                 state = change.applyTo(state).state();
             }
         }
@@ -72,34 +74,34 @@ class ClusterMatcherTest {
         return state.clusters().named(name + ":3306").map(ClusterRegistry.Entry::id);
     }
 
-    private void begin() {
-        watch(Duration.ZERO, called("shop", "db1", WRITABLE, "db1 db2 db3 db4"));
+    private void recordShopCluster() {
+        matchFor(Duration.ZERO, withAlias("shop", "db1", WRITABLE, "db1 db2 db3 db4"));
         assertThat(id("db1")).contains("id1");
     }
 
     @Test
-    void aClusterOfUnknownServersGetsAnIdAtFirstSight() {
-        watch(Duration.ZERO, seen("db1", WRITABLE, "db1 db2"), seen("db3", WRITABLE, "db3"));
+    void aClusterOfUnknownServersGetsAnIdImmediately() {
+        matchFor(Duration.ZERO, observed("db1", WRITABLE, "db1 db2"), observed("db3", WRITABLE, "db3"));
         assertThat(id("db1")).contains("id1");
         assertThat(id("db3")).contains("id2");
     }
 
     @Test
-    void nothingIsRecordedTwice() {
-        begin();
+    void anUnchangedClusterProducesNoChanges() {
+        recordShopCluster();
         assertThat(matcher.changes(
-                        List.of(called("shop", "db1", WRITABLE, "db1 db2 db3 db4")),
+                        List.of(withAlias("shop", "db1", WRITABLE, "db1 db2 db3 db4")),
                         state.clusters(),
                         keys("db1"),
-                        busy,
+                        serversInRecovery,
                         now.plusSeconds(3600)))
                 .isEmpty();
     }
 
     @Test
     void anUnreachableClusterKeepsItsAlias() {
-        begin();
-        watch(Duration.ofHours(1), seen("db1", UNREACHABLE, "-db1 -db2 -db3 -db4"));
+        recordShopCluster();
+        matchFor(Duration.ofHours(1), observed("db1", UNREACHABLE, "-db1 -db2 -db3 -db4"));
         assertThat(state.clusters().named("db1:3306"))
                 .map(ClusterRegistry.Entry::alias)
                 .contains("shop");
@@ -107,11 +109,11 @@ class ClusterMatcherTest {
 
     @Test
     void theClusterFollowsAManuallyPromotedPrimary() {
-        begin();
-        watch(
+        recordShopCluster();
+        matchFor(
                 ClusterMatcher.CONFIRMED_AFTER,
-                seen("db1", UNREACHABLE, "-db1"),
-                called("shop", "db2", WRITABLE, "db2 db3 db4"));
+                observed("db1", UNREACHABLE, "-db1"),
+                withAlias("shop", "db2", WRITABLE, "db2 db3 db4"));
         assertThat(id("db2")).contains("id1");
         assertThat(id("db1")).isEmpty();
         assertThat(state.notes().aliasOverrides()).isEmpty();
@@ -119,21 +121,21 @@ class ClusterMatcherTest {
 
     @Test
     void aNewPrimaryIsRecordedOnlyOnceItIsConfirmed() {
-        begin();
-        watch(
+        recordShopCluster();
+        matchFor(
                 ClusterMatcher.CONFIRMED_AFTER.minusSeconds(1),
-                seen("db1", UNREACHABLE, "-db1"),
-                called("shop", "db2", WRITABLE, "db2 db3 db4"));
+                observed("db1", UNREACHABLE, "-db1"),
+                withAlias("shop", "db2", WRITABLE, "db2 db3 db4"));
         assertThat(id("db1")).contains("id1");
     }
 
     @Test
     void aClaimedAliasIsNotRecorded() {
-        begin();
-        watch(
+        recordShopCluster();
+        matchFor(
                 Duration.ZERO,
-                called("shop", "db1", WRITABLE, "db1 db2 db3 db4"),
-                claiming("shop", "db5:3306", "db5", WRITABLE, "db5"));
+                withAlias("shop", "db1", WRITABLE, "db1 db2 db3 db4"),
+                withClaimedAlias("shop", "db5:3306", "db5", WRITABLE, "db5"));
         assertThat(state.clusters().named("db1:3306"))
                 .map(ClusterRegistry.Entry::alias)
                 .contains("shop");
@@ -144,22 +146,22 @@ class ClusterMatcherTest {
 
     @Test
     void anAliasThatTheNewPrimaryDoesNotReportIsKept() {
-        begin();
-        watch(ClusterMatcher.CONFIRMED_AFTER, seen("db2", WRITABLE, "db1 db2 db3 db4"));
+        recordShopCluster();
+        matchFor(ClusterMatcher.CONFIRMED_AFTER, observed("db2", WRITABLE, "db1 db2 db3 db4"));
         assertThat(id("db2")).contains("id1");
         assertThat(state.notes().aliasOverrides()).isEqualTo(new TreeMap<>(java.util.Map.of("db2:3306", "shop")));
     }
 
     @Test
     void aManualAliasAndSettingsFollowTheCluster() {
-        begin();
+        recordShopCluster();
         state = new MetadataChange.SetAliasOverride("db1:3306", "store")
                 .applyTo(state)
                 .state();
         state = new ClusterChange.SetPolicy("id1", true, new TreeMap<>(java.util.Map.of("recoverPrimary", "false")))
                 .applyTo(state)
                 .state();
-        watch(ClusterMatcher.CONFIRMED_AFTER, seen("db2", WRITABLE, "db1 db2 db3 db4"));
+        matchFor(ClusterMatcher.CONFIRMED_AFTER, observed("db2", WRITABLE, "db1 db2 db3 db4"));
         assertThat(state.notes().aliasOverrides()).isEqualTo(new TreeMap<>(java.util.Map.of("db2:3306", "store")));
         assertThat(state.clusters().named("db2:3306").orElseThrow().settings())
                 .containsEntry("recoverPrimary", "false");
@@ -167,27 +169,30 @@ class ClusterMatcherTest {
 
     @Test
     void replicasOfADeadPrimaryDoNotTakeTheClusterBack() {
-        begin();
+        recordShopCluster();
         state = new ClusterChange.Follow("db1:3306", "db2:3306", "")
                 .applyTo(state)
                 .state();
-        watch(Duration.ofMinutes(1), seen("db1", UNREACHABLE, "-db1 db3 db4"), called("shop", "db2", WRITABLE, "db2"));
+        matchFor(
+                Duration.ofMinutes(1),
+                observed("db1", UNREACHABLE, "-db1 db3 db4"),
+                withAlias("shop", "db2", WRITABLE, "db2"));
         assertThat(id("db2")).contains("id1");
     }
 
     @Test
     void aWritablePrimaryWithAReplicaKeepsTheIdAlthoughMostServersLeft() {
-        begin();
-        ClusterMatcher.Observed stays = called("shop", "db1", WRITABLE, "db1 db2");
-        ClusterMatcher.Observed leaves = seen("db3", WRITABLE, "db3 db4 db5");
-        watch(Duration.ofMinutes(1), stays, leaves);
+        recordShopCluster();
+        ClusterMatcher.Observed remainingPart = withAlias("shop", "db1", WRITABLE, "db1 db2");
+        ClusterMatcher.Observed splitPart = observed("db3", WRITABLE, "db3 db4 db5");
+        matchFor(Duration.ofMinutes(1), remainingPart, splitPart);
         assertThat(id("db1")).contains("id1");
         assertThat(id("db3")).as("the new cluster is not stable yet").isEmpty();
         assertThat(state.clusters().of("db3:3306").map(ClusterRegistry.Entry::id))
                 .as("db3 still belongs to its original cluster")
                 .contains("id1");
 
-        watch(ClusterMatcher.STABLE_AFTER, stays, leaves);
+        matchFor(ClusterMatcher.STABLE_AFTER, remainingPart, splitPart);
         assertThat(id("db3")).contains("id2");
         assertThat(state.clusters().named("db1:3306").orElseThrow().members())
                 .containsExactlyInAnyOrderElementsOf(keys("db1 db2"));
@@ -195,36 +200,42 @@ class ClusterMatcherTest {
 
     @Test
     void aPrimaryWithoutReplicasLosesItsCluster() {
-        begin();
-        watch(
+        recordShopCluster();
+        matchFor(
                 ClusterMatcher.CONFIRMED_AFTER,
-                seen("db1", WRITABLE, "db1"),
-                called("shop", "db2", WRITABLE, "db2 db3 db4"));
+                observed("db1", WRITABLE, "db1"),
+                withAlias("shop", "db2", WRITABLE, "db2 db3 db4"));
         assertThat(id("db2")).contains("id1");
     }
 
     @Test
     void aReadOnlyRootDoesNotTakeTheClusterFromAWritablePrimary() {
-        begin();
-        watch(Duration.ofMinutes(1), called("shop", "db1", WRITABLE, "db1"), seen("db2", READ_ONLY, "db2 db3 db4"));
+        recordShopCluster();
+        matchFor(
+                Duration.ofMinutes(1),
+                withAlias("shop", "db1", WRITABLE, "db1"),
+                observed("db2", READ_ONLY, "db2 db3 db4"));
         assertThat(id("db1")).contains("id1");
     }
 
     @Test
     void aClusterDoesNotMoveDuringItsFailover() {
-        begin();
-        busy = keys("db1");
-        watch(Duration.ofMinutes(1), seen("db1", UNREACHABLE, "-db1"), called("shop", "db2", WRITABLE, "db2 db3 db4"));
+        recordShopCluster();
+        serversInRecovery = keys("db1");
+        matchFor(
+                Duration.ofMinutes(1),
+                observed("db1", UNREACHABLE, "-db1"),
+                withAlias("shop", "db2", WRITABLE, "db2 db3 db4"));
         assertThat(id("db1")).contains("id1");
     }
 
     @Test
     void aClusterThatJoinedAnotherIsRetiredOnceItStayedThere() {
-        watch(Duration.ZERO, seen("db1", WRITABLE, "db1 db2"), seen("db3", WRITABLE, "db3 db4 db5"));
-        ClusterMatcher.Observed joined = seen("db3", WRITABLE, "db1 db2 db3 db4 db5");
-        watch(Duration.ofMinutes(1), joined);
+        matchFor(Duration.ZERO, observed("db1", WRITABLE, "db1 db2"), observed("db3", WRITABLE, "db3 db4 db5"));
+        ClusterMatcher.Observed joined = observed("db3", WRITABLE, "db1 db2 db3 db4 db5");
+        matchFor(Duration.ofMinutes(1), joined);
         assertThat(id("db1")).contains("id1");
-        watch(ClusterMatcher.STABLE_AFTER, joined);
+        matchFor(ClusterMatcher.STABLE_AFTER, joined);
         assertThat(id("db1")).isEmpty();
         assertThat(id("db3")).contains("id2");
         assertThat(state.clusters().named("db3:3306").orElseThrow().members()).hasSize(5);
@@ -232,8 +243,8 @@ class ClusterMatcherTest {
 
     @Test
     void aClusterWhoseServersWereForgottenIsForgotten() {
-        begin();
-        for (ClusterChange change : matcher.changes(List.of(), state.clusters(), Set.of(), busy, now)) {
+        recordShopCluster();
+        for (ClusterChange change : matcher.changes(List.of(), state.clusters(), Set.of(), serversInRecovery, now)) {
             state = change.applyTo(state).state();
         }
         assertThat(state.clusters()).isEqualTo(ClusterRegistry.EMPTY);
@@ -241,11 +252,11 @@ class ClusterMatcherTest {
 
     @Test
     void aFencedServerStaysAMemberAndNeverTakesTheCluster() {
-        begin();
-        watch(
+        recordShopCluster();
+        matchFor(
                 ClusterMatcher.STABLE_AFTER.multipliedBy(2),
-                seen("db1", ClusterMatcher.PrimaryState.FENCED, "db1 db3 db4"),
-                called("shop", "db2", WRITABLE, "db2"));
+                observed("db1", ClusterMatcher.PrimaryState.FENCED, "db1 db3 db4"),
+                withAlias("shop", "db2", WRITABLE, "db2"));
         assertThat(id("db2")).contains("id1");
         assertThat(id("db1")).isEmpty();
         assertThat(state.clusters().of("db1:3306"))
@@ -255,38 +266,48 @@ class ClusterMatcherTest {
 
     @Test
     void replicasThatAppearAfterAFailoverAreRecordedAtOnceAndCanInheritTheCluster() {
-        ClusterMatcher.Observed fenced = seen("db1", ClusterMatcher.PrimaryState.FENCED, "-db1");
-        watch(Duration.ZERO, called("shop", "db1", WRITABLE, "db1 db2"));
-        watch(ClusterMatcher.CONFIRMED_AFTER, fenced, called("shop", "db2", WRITABLE, "db2"));
+        ClusterMatcher.Observed fenced = observed("db1", ClusterMatcher.PrimaryState.FENCED, "-db1");
+        matchFor(Duration.ZERO, withAlias("shop", "db1", WRITABLE, "db1 db2"));
+        matchFor(ClusterMatcher.CONFIRMED_AFTER, fenced, withAlias("shop", "db2", WRITABLE, "db2"));
 
-        watch(Duration.ZERO, fenced, called("shop", "db2", WRITABLE, "db2 db3 db4"));
+        matchFor(Duration.ZERO, fenced, withAlias("shop", "db2", WRITABLE, "db2 db3 db4"));
         assertThat(state.clusters().named("db2:3306").orElseThrow().members())
                 .hasSameElementsAs(keys("db1 db2 db3 db4"));
 
-        watch(Duration.ZERO, fenced, called("shop", "db2", READ_ONLY, "db2"), seen("db3", WRITABLE, "db3 db4"));
-        watch(ClusterMatcher.CONFIRMED_AFTER, fenced, seen("db3", WRITABLE, "db2 db3 db4"));
+        matchFor(
+                Duration.ZERO,
+                fenced,
+                withAlias("shop", "db2", READ_ONLY, "db2"),
+                observed("db3", WRITABLE, "db3 db4"));
+        matchFor(ClusterMatcher.CONFIRMED_AFTER, fenced, observed("db3", WRITABLE, "db2 db3 db4"));
         assertThat(id("db3")).contains("id1");
     }
 
     @Test
     void aManuallyReplacedPrimaryDoesNotTakeTheClusterBackByReturning() {
-        begin();
-        ClusterMatcher.Observed successor = called("shop", "db2", WRITABLE, "db2");
-        watch(ClusterMatcher.CONFIRMED_AFTER, seen("db1", UNREACHABLE, "-db1 -db3 -db4"), successor);
-        watch(Duration.ofMinutes(1), seen("db1", WRITABLE, "db1 db3 db4"), successor);
+        recordShopCluster();
+        ClusterMatcher.Observed successor = withAlias("shop", "db2", WRITABLE, "db2");
+        matchFor(ClusterMatcher.CONFIRMED_AFTER, observed("db1", UNREACHABLE, "-db1 -db3 -db4"), successor);
+        matchFor(Duration.ofMinutes(1), observed("db1", WRITABLE, "db1 db3 db4"), successor);
         assertThat(id("db2")).contains("id1");
     }
 
     @Test
-    void aServerTakenOutEarlierInheritsTheClusterOnlyWithItsReplicas() {
-        begin();
-        watch(
+    void aDetachedServerInheritsTheClusterOnlyIfTheReplicasMoveToIt() {
+        recordShopCluster();
+        matchFor(
                 ClusterMatcher.CONFIRMED_AFTER,
-                called("shop", "db1", WRITABLE, "db1 db2 db3"),
-                seen("db4", WRITABLE, "db4"));
-        watch(Duration.ofMinutes(1), seen("db1", UNREACHABLE, "-db1 -db2 -db3"), seen("db4", WRITABLE, "db4"));
+                withAlias("shop", "db1", WRITABLE, "db1 db2 db3"),
+                observed("db4", WRITABLE, "db4"));
+        matchFor(
+                Duration.ofMinutes(1),
+                observed("db1", UNREACHABLE, "-db1 -db2 -db3"),
+                observed("db4", WRITABLE, "db4"));
         assertThat(id("db1")).contains("id1");
-        watch(ClusterMatcher.CONFIRMED_AFTER, seen("db1", UNREACHABLE, "-db1"), seen("db4", WRITABLE, "db2 db3 db4"));
+        matchFor(
+                ClusterMatcher.CONFIRMED_AFTER,
+                observed("db1", UNREACHABLE, "-db1"),
+                observed("db4", WRITABLE, "db2 db3 db4"));
         assertThat(id("db4")).contains("id1");
     }
 }

@@ -13,22 +13,22 @@ class ClusterRouterTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void theSupervisorOfAnEmptyClusterStopsUnlessAServerReturns(boolean returns) {
+    void theSupervisorOfAnEmptyClusterStopsUnlessAServerReturns(boolean serverReturns) {
         RecordingCluster cluster = new RecordingCluster();
         ClusterRouter router = new ClusterRouter(
                 name -> cluster,
                 new RecordingProbers(),
-                new MultiSourceViews(() -> ClusterRegistry.EMPTY, seen -> seen));
+                new MultiSourceViews(() -> ClusterRegistry.EMPTY, observation -> observation));
         Observation server = Observation.unprobed(Topologies.key("db1"));
         router.route(server, Optional.empty());
         router.remove(server.key());
         router.findIdle(name -> {});
-        if (returns) {
+        if (serverReturns) {
             router.route(server, Optional.empty());
         }
 
         router.retire(server.key().toString());
 
-        assertThat(cluster.isStopped).isEqualTo(!returns);
+        assertThat(cluster.isStopped).isEqualTo(!serverReturns);
     }
 }

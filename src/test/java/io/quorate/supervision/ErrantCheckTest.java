@@ -24,25 +24,25 @@ class ErrantCheckTest {
 
     private final ErrantCheck check = new ErrantCheck();
     private final FakeLog log = new FakeLog();
-    private final PastRecoveries past = new PastRecoveries(log);
+    private final PastRecoveries pastRecoveries = new PastRecoveries(log);
 
-    private String errant(String drawn) {
+    private String errantGtidsOfDb3(String topologyText) {
         List<RecoveryRecord> recoveries = log.state().recoveries().recoveries();
-        Topology topology = Topologies.parse(drawn);
-        Map<InstanceKey, Observation> known = topology.members().stream()
+        Topology topology = Topologies.parse(topologyText);
+        Map<InstanceKey, Observation> observations = topology.members().stream()
                 .collect(Collectors.toMap(
                         Member::key, member -> Promotions.withoutReplacedSource(member.observation(), recoveries)));
-        return check.fill(topology.member(DB3).orElseThrow().observation(), known, key -> recoveries)
+        return check.fill(topology.member(DB3).orElseThrow().observation(), observations, key -> recoveries)
                 .instance()
                 .orElseThrow()
                 .gtid()
                 .errant()
-                .map(set -> named(set, topology))
+                .map(set -> withHostNames(set, topology))
                 .orElse("unknown");
     }
 
     /** Replaces each server UUID with its host name, as in the topology text. */
-    private static String named(GtidSet set, Topology topology) {
+    private static String withHostNames(GtidSet set, Topology topology) {
         String line = set.toLine();
         for (Member member : topology.members()) {
             line = line.replace(
@@ -53,7 +53,7 @@ class ErrantCheckTest {
 
     @Test
     void aWriteOnAReplicaIsErrant() {
-        assertThat(errant("""
+        assertThat(errantGtidsOfDb3("""
                 db1 gtid=db1:1-1000
                 + db3 gtid=db1:1-1001,db3:1-2
                 """)).isEqualTo("db3:1-2");
@@ -61,8 +61,8 @@ class ErrantCheckTest {
 
     @Test
     void theOldPrimarysWritesAreNotErrantIfItsSuccessorFailedBeforeTheNextProbe() {
-        past.recovered("db1", "db2");
-        assertThat(errant("""
+        pastRecoveries.addCompleted("db1", "db2");
+        assertThat(errantGtidsOfDb3("""
                 db1 timeout seen=5s gtid=db1:1-1000
                 + db2 timeout seen=2s gtid=db1:1-1000
                   + db3 gtid=db1:1-1300,db2:1-7,db4:1-2
@@ -72,9 +72,9 @@ class ErrantCheckTest {
 
     @Test
     void theOldPrimarysWritesAreNotErrantAfterTwoPromotions() {
-        past.recovered("db0", "db1");
-        past.recovered("db1", "db2");
-        assertThat(errant("""
+        pastRecoveries.addCompleted("db0", "db1");
+        pastRecoveries.addCompleted("db1", "db2");
+        assertThat(errantGtidsOfDb3("""
                 db0 timeout seen=5s gtid=db0:1-1000
                 + db1 timeout seen=5s gtid=db0:1-1000
                   + db2 timeout seen=5s gtid=db0:1-1000
@@ -84,8 +84,8 @@ class ErrantCheckTest {
 
     @Test
     void aDemotedPrimarysOwnWritesAreNotErrant() {
-        past.recovered(RecoveryKind.TAKEOVER, "db3", "db2");
-        assertThat(errant("""
+        pastRecoveries.addCompleted(RecoveryKind.TAKEOVER, "db3", "db2");
+        assertThat(errantGtidsOfDb3("""
                 db2 timeout seen=2s gtid=db3:1-1000
                 + db3 gtid=db3:1-1300,db2:1-7
                 """)).isEmpty();
@@ -93,8 +93,8 @@ class ErrantCheckTest {
 
     @Test
     void transactionsThatTheProbedSuccessorLacksAreErrant() {
-        past.recovered("db1", "db2");
-        assertThat(errant("""
+        pastRecoveries.addCompleted("db1", "db2");
+        assertThat(errantGtidsOfDb3("""
                 db1 timeout seen=5s gtid=db1:1-1300
                 db2 timeout seen=0s gtid=db1:1-1000
                 + db3 gtid=db1:1-1300,db2:1-7
@@ -103,12 +103,12 @@ class ErrantCheckTest {
 
     @Test
     void transactionsUnderAClusterUuidAreNotErrantWhileTheSourceProbeIsOlder() {
-        assertThat(errant("""
+        assertThat(errantGtidsOfDb3("""
                 db1 seen=3s gtid=db9:1-1000
                 + db3 seen=1s gtid=db9:1-1300,db3:1-2
                 + db9
                 """)).isEqualTo("db3:1-2");
-        assertThat(errant("""
+        assertThat(errantGtidsOfDb3("""
                 db1 seen=0s gtid=db9:1-1400
                 + db3 seen=0s gtid=db9:1-1400,db3:1-2
                 + db9
@@ -117,13 +117,13 @@ class ErrantCheckTest {
 
     @Test
     void transactionsUnderAClusterUuidAreErrantOnceALaterSourceProbeLacksThem() {
-        assertThat(errant("""
+        assertThat(errantGtidsOfDb3("""
                 db1 seen=4s gtid=db9:1-1000
                 + db3 seen=3s gtid=db9:1-1100,db9:9000-9001
                 + db9
                 """)).isEmpty();
         for (int probe = 0; probe < 2; probe++) {
-            assertThat(errant("""
+            assertThat(errantGtidsOfDb3("""
                     db1 seen=2s gtid=db9:1-1200
                     + db3 seen=1s gtid=db9:1-1300,db9:9000-9001
                     + db9

@@ -26,20 +26,20 @@ class HousekeepingTest {
     private static final Housekeeping HOUSEKEEPING =
             new Housekeeping(Duration.ofDays(10), Duration.ofHours(1), Duration.ofDays(7));
 
-    private final Map<InstanceKey, Observation> seen = observed("""
+    private final Map<InstanceKey, Observation> observations = observed("""
             db1 primary
             + db2 replica
             """);
 
     @Test
     void proposesNothingIfNothingHasExpired() {
-        assertThat(HOUSEKEEPING.due(ReplicatedState.EMPTY, seen, NOW)).isEmpty();
+        assertThat(HOUSEKEEPING.due(ReplicatedState.EMPTY, observations, NOW)).isEmpty();
     }
 
     @Test
     void forgetsServersThatWereNotSeenForTooLong() {
         Instant later = NOW.plus(Duration.ofHours(241));
-        assertThat(HOUSEKEEPING.due(ReplicatedState.EMPTY, seen, later))
+        assertThat(HOUSEKEEPING.due(ReplicatedState.EMPTY, observations, later))
                 .singleElement()
                 .isInstanceOfSatisfying(
                         FleetChange.Forget.class,
@@ -48,30 +48,30 @@ class HousekeepingTest {
 
     @Test
     void expiresPromotionRules() {
-        ReplicatedState state = with(new MetadataChange.RegisterCandidate(DB2, PromotionRule.PREFER, NOW));
-        assertThat(HOUSEKEEPING.due(state, seen, NOW.plus(Duration.ofMinutes(59))))
+        ReplicatedState state = stateWith(new MetadataChange.RegisterCandidate(DB2, PromotionRule.PREFER, NOW));
+        assertThat(HOUSEKEEPING.due(state, observations, NOW.plus(Duration.ofMinutes(59))))
                 .isEmpty();
-        assertThat(HOUSEKEEPING.due(state, seen, NOW.plus(Duration.ofMinutes(61))))
+        assertThat(HOUSEKEEPING.due(state, observations, NOW.plus(Duration.ofMinutes(61))))
                 .hasSize(1);
     }
 
     @Test
     void endsTheDowntimeOfALostServerThatReplicatesAgain() {
-        ReplicatedState state = with(lost(Downtime.LOST_IN_RECOVERY));
-        assertThat(HOUSEKEEPING.due(state, seen, NOW.plusSeconds(59))).isEmpty();
-        assertThat(HOUSEKEEPING.due(state, seen, NOW.plusSeconds(61)))
+        ReplicatedState state = stateWith(downtimeOfDb2(Downtime.LOST_IN_RECOVERY));
+        assertThat(HOUSEKEEPING.due(state, observations, NOW.plusSeconds(59))).isEmpty();
+        assertThat(HOUSEKEEPING.due(state, observations, NOW.plusSeconds(61)))
                 .containsExactly(new MetadataChange.EndDowntime(DB2));
     }
 
     @Test
     void keepsAnOperatorsDowntime() {
-        ReplicatedState state = with(lost("new disks"));
-        assertThat(HOUSEKEEPING.due(state, seen, NOW.plusSeconds(61))).isEmpty();
+        ReplicatedState state = stateWith(downtimeOfDb2("new disks"));
+        assertThat(HOUSEKEEPING.due(state, observations, NOW.plusSeconds(61))).isEmpty();
     }
 
     @Test
     void keepsTheDowntimeOfALostServerThatDoesNotReplicate() {
-        ReplicatedState state = with(lost(Downtime.LOST_IN_RECOVERY));
+        ReplicatedState state = stateWith(downtimeOfDb2(Downtime.LOST_IN_RECOVERY));
         Map<InstanceKey, Observation> stopped = observed("""
                 db1 primary
                 + db2 replica io-stopped
@@ -79,11 +79,11 @@ class HousekeepingTest {
         assertThat(HOUSEKEEPING.due(state, stopped, NOW.plusSeconds(61))).isEmpty();
     }
 
-    private static Change lost(String reason) {
+    private static Change downtimeOfDb2(String reason) {
         return new MetadataChange.BeginDowntime(new Downtime(DB2, "me", reason, NOW, NOW.plus(Duration.ofDays(365))));
     }
 
-    private static ReplicatedState with(Change... changes) {
+    private static ReplicatedState stateWith(Change... changes) {
         ReplicatedState state = ReplicatedState.EMPTY;
         for (Change change : List.of(changes)) {
             state = change.applyTo(state).state();

@@ -22,11 +22,13 @@ class LastKnownTopologyTest {
     private final FakeLog log = new FakeLog();
     private final List<LastKnownServer> restored = new ArrayList<>();
     private final LastKnownTopology topology = new LastKnownTopology(
-            log, (server, at) -> LastKnownServer.of(server, at, List.of("127.0.0.9"), List.of()), restored::add);
+            log,
+            (server, seenAt) -> LastKnownServer.of(server, seenAt, List.of("127.0.0.9"), List.of()),
+            restored::add);
 
-    private Observation observe(String drawing) {
+    private Observation observe(String topologyText) {
         return topology.observe(
-                Topologies.parse(drawing).member(DB2).orElseThrow().observation());
+                Topologies.parse(topologyText).member(DB2).orElseThrow().observation());
     }
 
     private void discover() {
@@ -46,7 +48,7 @@ class LastKnownTopologyTest {
     }
 
     @Test
-    void anUnreachableServerKeepsItsPlaceUntilItIsForgotten() {
+    void anUnreachableServerKeepsItsLastKnownSourceUntilItIsForgotten() {
         observe("db1\n+ db2");
         discover();
         topology.onApplied(StateCodec.decodeState(StateCodec.encode(log.state())));

@@ -32,7 +32,7 @@ class MultiSourceRoutingTest {
     private final RecordingProbers probers = new RecordingProbers();
     private final Map<String, Map<InstanceKey, Observation>> routed = new HashMap<>();
     private final Map<InstanceKey, Observation> probes = new HashMap<>();
-    private final ErrantCheck errant = new ErrantCheck();
+    private final ErrantCheck errantCheck = new ErrantCheck();
     private ReplicatedState state = ReplicatedState.EMPTY;
 
     private final ClusterRouter router = new ClusterRouter(
@@ -42,14 +42,16 @@ class MultiSourceRoutingTest {
                 return cluster;
             },
             probers,
-            new MultiSourceViews(() -> state.clusters(), view -> errant.fill(view, probes, key -> List.of())));
+            new MultiSourceViews(() -> state.clusters(), view -> errantCheck.fill(view, probes, key -> List.of())));
 
-    private void probe(String drawing, String... names) {
+    private void probe(String topologyText, String... names) {
         for (String name : names) {
-            Observation seen =
-                    Topologies.parse(drawing).member(key(name)).orElseThrow().observation();
-            probes.put(seen.key(), seen);
-            router.route(seen, Optional.empty());
+            Observation observation = Topologies.parse(topologyText)
+                    .member(key(name))
+                    .orElseThrow()
+                    .observation();
+            probes.put(observation.key(), observation);
+            router.route(observation, Optional.empty());
         }
     }
 
@@ -66,7 +68,7 @@ class MultiSourceRoutingTest {
     }
 
     @Test
-    void onlyAWriteOnTheReplicaIsErrantAndOnlyInItsDomain() {
+    void aMultiSourceReplicasOwnWriteIsErrantOnlyInTheClusterOfItsGtidDomain() {
         probe("""
                 * mariadb
                 shop server-id=1 gtid=1-1-10
@@ -85,17 +87,17 @@ class MultiSourceRoutingTest {
 
     @Test
     void aRecordedPrimaryKeepsItsClusterOnlyIfItIsARecordedReplicaOfItsSource() {
-        String drawing = "shop\n+ both\n  + users2";
+        String topologyText = "shop\n+ both\n  + users2";
         state = new ClusterChange.Identify("both:3306", "c1", "users", keys("both", "users2"))
                 .applyTo(state)
                 .state();
-        probe(drawing, "shop", "both", "users2");
+        probe(topologyText, "shop", "both", "users2");
         assertThat(cluster("shop")).containsOnlyKeys(keys("shop", "both", "users2"));
 
         state = new ClusterChange.Identify("shop:3306", "c2", "shop", keys("shop", "both"))
                 .applyTo(state)
                 .state();
-        probe(drawing, "both");
+        probe(topologyText, "both");
 
         assertThat(cluster("shop")).containsOnlyKeys(keys("shop", "both"));
         assertThat(cluster("both")).containsOnlyKeys(keys("both", "users2"));
@@ -128,10 +130,10 @@ class MultiSourceRoutingTest {
     private void assertRouting() {
         Set<InstanceKey> sources = new HashSet<>();
         Set<String> expected = new HashSet<>();
-        probes.forEach((key, seen) -> {
+        probes.forEach((key, observation) -> {
             expected.add(key + " at home in " + root(key));
             for (ReplicationChannel channel :
-                    seen.instance().map(Instance::channels).orElseThrow()) {
+                    observation.instance().map(Instance::channels).orElseThrow()) {
                 sources.add(channel.source());
                 expected.add(channel.source() + " at home in " + root(channel.source()));
                 if (!root(channel.source()).equals(root(key))) {
@@ -159,9 +161,11 @@ class MultiSourceRoutingTest {
     void clustersThatShareAReplicaEachGetAnIdAtOnceAndKeepIt() {
         ClusterMatcher matcher = new ClusterMatcher(List.of("c1", "c2").iterator()::next);
         ClusterMatcher.Observed shop =
-                seen("shop", ClusterMatcher.PrimaryState.WRITABLE, keys("shop", "shop2", "both"));
-        ClusterMatcher.Observed users = seen("users", ClusterMatcher.PrimaryState.WRITABLE, keys("users", "both"));
-        ClusterMatcher.Observed deadUsers = seen("users", ClusterMatcher.PrimaryState.UNREACHABLE, keys("both"));
+                observedCluster("shop", ClusterMatcher.PrimaryState.WRITABLE, keys("shop", "shop2", "both"));
+        ClusterMatcher.Observed users =
+                observedCluster("users", ClusterMatcher.PrimaryState.WRITABLE, keys("users", "both"));
+        ClusterMatcher.Observed deadUsers =
+                observedCluster("users", ClusterMatcher.PrimaryState.UNREACHABLE, keys("both"));
         List<List<ClusterMatcher.Observed>> memberships =
                 List.of(List.of(shop), List.of(shop, users), List.of(deadUsers, shop), List.of(deadUsers, shop));
         for (int i = 0; i < memberships.size(); i++) {
@@ -178,7 +182,7 @@ class MultiSourceRoutingTest {
         assertThat(state.clusters().nameOf("c2")).contains("users:3306");
     }
 
-    private static ClusterMatcher.Observed seen(
+    private static ClusterMatcher.Observed observedCluster(
             String primary, ClusterMatcher.PrimaryState primaryState, Set<InstanceKey> reachable) {
         Set<InstanceKey> members = keys(primary);
         members.addAll(reachable);

@@ -16,52 +16,53 @@ import org.junit.jupiter.api.Test;
 class PromotionsTest {
 
     private final FakeLog log = new FakeLog();
-    private final PastRecoveries past = new PastRecoveries(log);
+    private final PastRecoveries pastRecoveries = new PastRecoveries(log);
 
     /** The corrected observation of db2, which replaced its source db1 at {@link Topologies#NOW}. */
     private Observation withoutReplacedSource(String flags) {
-        Observation seen = Topologies.parse("db1 timeout\n+ db2 " + flags)
+        Observation observation = Topologies.parse("db1 timeout\n+ db2 " + flags)
                 .member(Topologies.key("db2"))
                 .map(Member::observation)
                 .orElseThrow();
-        return Promotions.withoutReplacedSource(seen, log.state().recoveries().recoveries());
+        return Promotions.withoutReplacedSource(
+                observation, log.state().recoveries().recoveries());
     }
 
     @Test
-    void aServerThatFailsSinceItsPromotionHasNoSource() {
-        past.recovered("db1", "db2");
+    void aServerHasNoSourceIfItHasBeenUnreachableSinceItsPromotion() {
+        pastRecoveries.addCompleted("db1", "db2");
         assertThat(withoutReplacedSource("timeout seen=2s").upstream()).isEmpty();
     }
 
     @Test
     void aPlannedTakeoverIsAPromotion() {
-        past.recovered(RecoveryKind.TAKEOVER, "db1", "db2");
+        pastRecoveries.addCompleted(RecoveryKind.TAKEOVER, "db1", "db2");
         assertThat(withoutReplacedSource("timeout seen=2s").upstream()).isEmpty();
     }
 
     @Test
     void aReachableServerIsNotCorrected() {
-        past.recovered("db1", "db2");
+        pastRecoveries.addCompleted("db1", "db2");
         assertThat(withoutReplacedSource("seen=2s").upstream()).contains(Topologies.key("db1"));
     }
 
     @Test
     void aProbeAfterThePromotionIsNotCorrected() {
-        past.recovered("db1", "db2");
+        pastRecoveries.addCompleted("db1", "db2");
         assertThat(withoutReplacedSource("timeout seen=0s").upstream()).contains(Topologies.key("db1"));
     }
 
     @Test
     void onlyThePromotedServerLosesItsSource() {
-        past.recovered("db1", "db3");
-        past.recovered(RecoveryKind.INTERMEDIATE_SOURCE, "db5", "db2");
-        past.recovered("db1", "");
+        pastRecoveries.addCompleted("db1", "db3");
+        pastRecoveries.addCompleted(RecoveryKind.INTERMEDIATE_SOURCE, "db5", "db2");
+        pastRecoveries.addCompleted("db1", "");
         assertThat(withoutReplacedSource("timeout seen=2s").upstream()).contains(Topologies.key("db1"));
     }
 
     @Test
     void aSuccessorThatWasNeverSeenWritableHasInheritedSemiSync() {
-        past.recovered("db1", "db2");
+        pastRecoveries.addCompleted("db1", "db2");
 
         assertThat(semiSync("semi-sync-active", "timeout").sourceEnabled()).isTrue();
         assertThat(semiSync("semi-sync-active", "timeout").sourceActive()).isFalse();

@@ -20,16 +20,16 @@ import org.junit.jupiter.api.Test;
 
 class RecentRearrangementTest {
 
-    private static final String PARTLY_SEEN = "db1 primary refused\n+ db2 io-connecting";
+    private static final String TOPOLOGY_WITHOUT_DB3 = "db1 primary refused\n+ db2 io-connecting";
 
-    private static Set<InstanceKey> toProbe(String elsewhere, Instant changedAt, Instant now) {
+    private static Set<InstanceKey> toProbe(String otherTopologyText, Instant changedAt, Instant now) {
         FakeLog log = new FakeLog();
         TreeSet<InstanceKey> members = new TreeSet<>(Set.of(key("db1"), key("db2"), key("db3")));
         log.propose(new FleetChange.Discover(members));
         log.propose(new ClusterChange.Identify("db3:3306", "c-1", "shop", members));
         LiveReadModel model = SampleServers.readModel(log);
-        model.publish(Topologies.parse(elsewhere));
-        Topology topology = Topologies.parse(PARTLY_SEEN);
+        model.publish(Topologies.parse(otherTopologyText));
+        Topology topology = Topologies.parse(TOPOLOGY_WITHOUT_DB3);
         RecentRearrangement rearrangement = new RecentRearrangement();
         rearrangement.update(topology, changedAt);
         rearrangement.update(topology, now);
@@ -37,7 +37,7 @@ class RecentRearrangementTest {
     }
 
     @Test
-    void aMemberLastSeenElsewhereBeforeTheFailureIsProbedFirst() {
+    void probesAMemberFirstIfItWasInAnotherTopologyBeforeTheFailure() {
         assertThat(toProbe("db3 seen=4s", NOW, NOW)).containsExactly(key("db3"));
         assertThat(toProbe("db3 seen=1s", NOW, NOW)).isEmpty();
     }

@@ -27,7 +27,7 @@ final class RecordingCluster implements SupervisedCluster {
     }
 
     @Override
-    public void observeWrite(WriteCheckResult trial) {
+    public void observeWrite(WriteCheckResult result) {
         throw new UnsupportedOperationException();
     }
 

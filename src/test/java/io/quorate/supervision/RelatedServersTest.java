@@ -21,36 +21,36 @@ class RelatedServersTest {
             """);
 
     @Test
-    void aServerLeadsToItsSourcesAndItsReplicas() {
-        assertThat(found("", "", "")).containsExactly("db1:3306", "db3:3306", "db4:3307", "other1:3306");
+    void discoversAServersSourcesAndReplicas() {
+        assertThat(relatedServers("", "", "")).containsExactly("db1:3306", "db3:3306", "db4:3307", "other1:3306");
     }
 
     @Test
     void ignoredServersAreNotFollowedInEitherDirection() {
-        assertThat(found("^db[13]:", "", "")).containsExactly("db4:3307", "other1:3306");
+        assertThat(relatedServers("^db[13]:", "", "")).containsExactly("db4:3307", "other1:3306");
     }
 
     @Test
     void ignoredSourcesAreNotFollowedUpwards() {
-        assertThat(found("", "db1|db3", "")).containsExactly("db3:3306", "db4:3307", "other1:3306");
+        assertThat(relatedServers("", "db1|db3", "")).containsExactly("db3:3306", "db4:3307", "other1:3306");
     }
 
     @Test
     void ignoredReplicasAreNotFollowedDownwards() {
-        assertThat(found("", "", "db1|:3307$")).containsExactly("db1:3306", "db3:3306", "other1:3306");
+        assertThat(relatedServers("", "", "db1|:3307$")).containsExactly("db1:3306", "db3:3306", "other1:3306");
     }
 
     @Test
-    void membersOfAGroupAreFollowedAsReplicasAre() {
+    void discoversGroupMembersUnlessTheReplicaFilterIgnoresThem() {
         Topology group = Topologies.parse("""
                 db1 primary group=g1 group-role=PRIMARY
                 + db2 group=g1 group-role=SECONDARY
                 + db3 group=g1 group-role=SECONDARY
                 """);
-        assertThat(found(group, "db2", settings("", "", "db3")))
+        assertThat(relatedServers(group, "db2", settings("", "", "db3")))
                 .contains("db1:3306")
                 .doesNotContain("db3:3306");
-        assertThat(found(group, "db2", settings("", "", ""))).contains("db1:3306", "db3:3306");
+        assertThat(relatedServers(group, "db2", settings("", "", ""))).contains("db1:3306", "db3:3306");
     }
 
     @Test
@@ -59,14 +59,14 @@ class RelatedServersTest {
                 db1 primary
                 + db2 replica detached
                 """);
-        assertThat(found(detached, "db2", settings("", "", ""))).isEmpty();
+        assertThat(relatedServers(detached, "db2", settings("", "", ""))).isEmpty();
     }
 
-    private static List<String> found(String ignored, String sources, String replicas) {
-        return found(TOPOLOGY, "db2", settings(ignored, sources, replicas));
+    private static List<String> relatedServers(String ignored, String sources, String replicas) {
+        return relatedServers(TOPOLOGY, "db2", settings(ignored, sources, replicas));
     }
 
-    private static List<String> found(Topology topology, String host, DiscoverySettings settings) {
+    private static List<String> relatedServers(Topology topology, String host, DiscoverySettings settings) {
         Instance instance = topology.member(new InstanceKey(host, 3306))
                 .orElseThrow()
                 .instance()

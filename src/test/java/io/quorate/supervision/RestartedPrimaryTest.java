@@ -37,53 +37,54 @@ class RestartedPrimaryTest {
     }
 
     /** Each probe is a minute after the last, and is seen by another process. */
-    private void observe(String drawing) {
-        new LastKnownTopology(log, (server, at) -> LastKnownServer.of(server, at, List.of(), List.of()), any -> {})
-                .observe(Topologies.parse(drawing, NOW.plusSeconds(60L * minutes++))
+    private void observe(String topologyText) {
+        new LastKnownTopology(
+                        log, (server, seenAt) -> LastKnownServer.of(server, seenAt, List.of(), List.of()), any -> {})
+                .observe(Topologies.parse(topologyText, NOW.plusSeconds(60L * minutes++))
                         .member(DB1)
                         .orElseThrow()
                         .observation());
     }
 
-    private Optional<PrimaryRole> tagged() {
+    private Optional<PrimaryRole> storedRole() {
         return Optional.ofNullable(log.state().notes().tags().get(DB1))
                 .map(tags -> tags.get(PrimaryRole.TAG))
                 .flatMap(PrimaryRole::parse);
     }
 
     @Test
-    void theRoleOutlastsFurtherRestartsAndGoesWhenItIsRestored() {
+    void keepsTheRoleTagAcrossRestartsUntilTheRoleIsRestored() {
         observe("db1 read-only uptime=5s");
         observe("db1 read-only uptime=65s");
         observe("db1 uptime=5s");
-        assertThat(tagged()).contains(ROLE);
+        assertThat(storedRole()).contains(ROLE);
 
         observe(LOSSLESS + " uptime=65s");
         observe(LOSSLESS + " uptime=125s");
-        assertThat(tagged()).isEmpty();
+        assertThat(storedRole()).isEmpty();
     }
 
     @Test
-    void theRecordIsKeptUntilTheTagIsCommitted() {
+    void retriesTheRoleTagIfItsCommitFails() {
         log.rejectNext(MetadataChange.PutTag.class);
         observe("db1 uptime=5s");
-        assertThat(tagged()).isEmpty();
+        assertThat(storedRole()).isEmpty();
 
         observe("db1 uptime=65s");
-        assertThat(tagged()).contains(ROLE);
+        assertThat(storedRole()).contains(ROLE);
     }
 
     @Test
-    void weakerSettingsCountAsALoss() {
+    void tagsThePrimaryIfItRestartsWithWeakerSemiSyncSettings() {
         observe(LOSSLESS + " after-commit uptime=5s");
-        assertThat(tagged()).contains(ROLE);
+        assertThat(storedRole()).contains(ROLE);
     }
 
     @Test
-    void whatAnOperatorChangesIsNoLossEvenAfterAHarmlessRestart() {
+    void doesNotTagThePrimaryIfSemiSyncIsDisabledWithoutARestart() {
         observe(LOSSLESS + " uptime=10s");
         observe("db1 uptime=70s");
-        assertThat(tagged()).isEmpty();
+        assertThat(storedRole()).isEmpty();
     }
 
     @Test
@@ -92,13 +93,13 @@ class RestartedPrimaryTest {
         observe("db1 uptime=65s");
         log.propose(new MetadataChange.DeleteTag(DB1, PrimaryRole.TAG));
         observe("db1 uptime=125s");
-        assertThat(tagged()).isEmpty();
+        assertThat(storedRole()).isEmpty();
     }
 
     @Test
     void aServerThatBecomesAReplicaLosesTheTag() {
         observe("db1 uptime=5s");
         observe("db2\n+ db1 uptime=65s");
-        assertThat(tagged()).isEmpty();
+        assertThat(storedRole()).isEmpty();
     }
 }

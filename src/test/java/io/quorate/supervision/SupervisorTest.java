@@ -61,7 +61,7 @@ import org.junit.jupiter.api.Test;
 /** When a supervisor starts recoveries, and in which order. */
 class SupervisorTest {
 
-    private static final String DRAWING = """
+    private static final String TOPOLOGY = """
             db1 primary refused failing=10s
             + db2 refused failing=10s
               + db4 io-error
@@ -72,33 +72,33 @@ class SupervisorTest {
     private static final InstanceKey DB1 = Topologies.key("db1");
 
     private static final ActorTestKit KIT = ActorTestKit.create();
-    private static final ExecutorService BLOCKING = Executors.newCachedThreadPool();
+    private static final ExecutorService EXECUTOR = Executors.newCachedThreadPool();
 
     @AfterAll
     static void stop() {
         KIT.shutdownTestKit();
-        BLOCKING.shutdownNow();
+        EXECUTOR.shutdownNow();
     }
 
     private final FakeLog log = new FakeLog();
-    private final AtomicReference<Duration> ahead = new AtomicReference<>(Duration.ZERO);
-    private final InstantSource clock = () -> Instant.now().plus(ahead.get());
-    private final CountDownLatch isBeingAnnounced = new CountDownLatch(1);
-    private final CountDownLatch lesserHasStarted = new CountDownLatch(1);
-    private final CountDownLatch testIsOver = new CountDownLatch(1);
+    private final AtomicReference<Duration> clockOffset = new AtomicReference<>(Duration.ZERO);
+    private final InstantSource clock = () -> Instant.now().plus(clockOffset.get());
+    private final CountDownLatch detectionHookStarted = new CountDownLatch(1);
+    private final CountDownLatch intermediateRecoveryStarted = new CountDownLatch(1);
+    private final CountDownLatch releaseHooks = new CountDownLatch(1);
 
     private Agreement agreement = Agreement.NONE;
-    private volatile boolean announcesSlowly;
+    private volatile boolean blocksDetectionHook;
     private volatile boolean losesLeaseInHook;
     private volatile boolean enforcesExactSemiSync;
     private final Mailbox mailbox = ActorMailbox.start(KIT::spawn);
     private final RecordingProbers probers = new RecordingProbers();
 
     /** How many of the next policy look-ups throw. */
-    private final AtomicInteger faults = new AtomicInteger();
+    private final AtomicInteger policyFailures = new AtomicInteger();
 
     private ClusterPolicy policy() {
-        if (faults.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
+        if (policyFailures.getAndUpdate(remaining -> Math.max(0, remaining - 1)) > 0) {
             throw new IllegalStateException("injected failure");
         }
         RecoveryPolicy recovery =
@@ -111,32 +111,32 @@ class SupervisorTest {
     }
 
     private static OperationPolicy exactSemiSync() {
-        OperationPolicy d = OperationPolicy.DEFAULTS;
+        OperationPolicy defaults = OperationPolicy.DEFAULTS;
         return new OperationPolicy(
-                d.compatibility(),
-                d.thresholds(),
-                d.maxConcurrency(),
-                d.replicaTimeout(),
-                d.catchUpTimeout(),
+                defaults.compatibility(),
+                defaults.thresholds(),
+                defaults.maxConcurrency(),
+                defaults.replicaTimeout(),
+                defaults.catchUpTimeout(),
                 SemiSyncRule.EXACT,
-                d.useSuperReadOnly(),
-                d.isExcludedFromPromotion(),
-                d.pseudoGtidSettings(),
+                defaults.useSuperReadOnly(),
+                defaults.isExcludedFromPromotion(),
+                defaults.pseudoGtidSettings(),
                 ReplicaRanking.NONE,
                 anyPrimary -> true);
     }
 
     /** The pre-failover hook of an intermediate recovery blocks until the test releases it. */
     private HookResult hook(HookPoint point) {
-        boolean isLesser = log.state().recoveries().recoveries().stream()
+        boolean isIntermediateRecovery = log.state().recoveries().recoveries().stream()
                 .anyMatch(r -> r.isRunning() && r.kind() == RecoveryKind.INTERMEDIATE_SOURCE);
-        if (point == HookPoint.PRE_FAILOVER && isLesser) {
-            lesserHasStarted.countDown();
-            awaitEndOfTest();
+        if (point == HookPoint.PRE_FAILOVER && isIntermediateRecovery) {
+            intermediateRecoveryStarted.countDown();
+            awaitHookRelease();
         }
-        if (point == HookPoint.ON_FAILURE_DETECTION && announcesSlowly) {
-            isBeingAnnounced.countDown();
-            awaitEndOfTest();
+        if (point == HookPoint.ON_FAILURE_DETECTION && blocksDetectionHook) {
+            detectionHookStarted.countDown();
+            awaitHookRelease();
         }
         if (point == HookPoint.POST_FAILOVER && losesLeaseInHook) {
             log.setLeadership(new Leadership(false, 1, Optional.of("node1")));
@@ -144,15 +144,15 @@ class SupervisorTest {
         return HookResult.of(point, List.of());
     }
 
-    private void awaitEndOfTest() {
+    private void awaitHookRelease() {
         try {
-            testIsOver.await();
+            releaseHooks.await();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private SupervisionServices environment(Topology topology) {
+    private SupervisionServices supervisionServices(Topology topology) {
         RecoveryServices services = new RecoveryServices(
                 "n1",
                 log,
@@ -160,14 +160,14 @@ class SupervisorTest {
                 (point, values, listener) -> hook(point),
                 clusterName -> policy(),
                 "",
-                new ThreadTasks(BLOCKING, clock),
-                BLOCKING,
+                new ThreadTasks(EXECUTOR, clock),
+                EXECUTOR,
                 new RecoveryActivity());
         return SupervisionFixtures.of(services, probers, agreement);
     }
 
     private Supervisor supervisor(Topology topology) {
-        return Supervisor.start(topology.name(), environment(topology), mailbox, () -> {});
+        return Supervisor.start(topology.name(), supervisionServices(topology), mailbox, () -> {});
     }
 
     /** Includes the routing, which is what resumes interrupted recoveries. */
@@ -175,7 +175,7 @@ class SupervisorTest {
         log.propose(new FleetChange.Discover(
                 topology.members().stream().map(Member::key).collect(Collectors.toCollection(TreeSet::new))));
         Supervisors supervisors = Supervisors.start(
-                environment(topology),
+                supervisionServices(topology),
                 mailbox,
                 SupervisionFixtures.options(() -> SupervisionFixtures.NO_FILTERS, observation -> {}));
         supervisors.stateChanged();
@@ -208,31 +208,31 @@ class SupervisorTest {
     }
 
     @Test
-    void aRequestedFailoverCancelsALesserRecovery() throws InterruptedException {
+    void aRequestedFailoverCancelsAnIntermediateRecovery() throws InterruptedException {
         Instant now = clock.instant();
         Topology before = Topologies.parse(
-                DRAWING.replace("primary refused failing=10s", "primary").replace("+ db3 io-error", "+ db3"), now);
-        Topology after = Topologies.parse(DRAWING, now);
+                TOPOLOGY.replace("primary refused failing=10s", "primary").replace("+ db3 io-error", "+ db3"), now);
+        Topology after = Topologies.parse(TOPOLOGY, now);
         Supervisor supervisor = supervisor(after);
         observe(supervisor, before);
-        lesserHasStarted.await();
+        intermediateRecoveryStarted.await();
         observe(supervisor, after);
 
-        RecoveryOutcome ended = recoverDb1(supervisor).join();
-        testIsOver.countDown();
-        assertThat(ended)
+        RecoveryOutcome recoveryOutcome = recoverDb1(supervisor).join();
+        releaseHooks.countDown();
+        assertThat(recoveryOutcome)
                 .isInstanceOfSatisfying(
                         RecoveryOutcome.Completed.class,
-                        done -> assertThat(done.result().successor()).contains(Topologies.key("db3")));
+                        completed -> assertThat(completed.result().successor()).contains(Topologies.key("db3")));
     }
 
     @Test
     void aSuccessorThatHangsDuringItsPromotionIsNotTakenForAnIntermediateSource() {
-        testIsOver.countDown();
-        String uid = new PastRecoveries(log).begun(RecoveryKind.PRIMARY, "db1");
+        releaseHooks.countDown();
+        String uid = new PastRecoveries(log).addRunning(RecoveryKind.PRIMARY, "db1");
         log.propose(new RecoveryChange.RecordIntent(
                 uid, 1, new RecoveryRecord.RecoveryIntent(List.of(), Optional.of(Topologies.key("db2")))));
-        Topology topology = Topologies.parse(DRAWING, clock.instant());
+        Topology topology = Topologies.parse(TOPOLOGY, clock.instant());
         Supervisor supervisor = supervisor(topology);
 
         topology.members().forEach(member -> review(supervisor, member.observation()));
@@ -245,15 +245,15 @@ class SupervisorTest {
 
     @Test
     void anEmptyClusterIsIdleOnlyAfterItsRecoveryHasEnded() throws InterruptedException {
-        announcesSlowly = true;
+        blocksDetectionHook = true;
         Topology topology = Topologies.parse("db1 primary refused failing=10s\n+ db2 io-error", clock.instant());
         Supervisor supervisor = supervisor(topology);
         observe(supervisor, topology);
-        isBeingAnnounced.await();
+        detectionHookStarted.await();
         topology.members().forEach(member -> supervisor.remove(member.key()));
         CompletableFuture<String> first = new CompletableFuture<>();
         supervisor.ifIdle(() -> first.complete("early"));
-        testIsOver.countDown();
+        releaseHooks.countDown();
 
         await().until(() -> {
             supervisor.ifIdle(() -> first.complete("late"));
@@ -263,7 +263,7 @@ class SupervisorTest {
     }
 
     /** The leader votes FAILED, one node REACHED, and the third as given. */
-    private record FixedVotes(AtomicReference<Vote.State> third) implements Agreement {
+    private record FixedVotes(AtomicReference<Vote.State> thirdVote) implements Agreement {
         @Override
         public Set<String> votedCodes() {
             return PeerSettings.votableCodes();
@@ -271,7 +271,7 @@ class SupervisorTest {
 
         @Override
         public Optional<Tally> poll(Observation failing, Runnable onChange) {
-            Vote.State last = Objects.requireNonNull(third.get());
+            Vote.State last = Objects.requireNonNull(thirdVote.get());
             List<Vote> votes = Stream.of(Vote.State.FAILED, Vote.State.REACHED, last)
                     .map(state -> new Vote("n", Optional.empty(), true, state, ""))
                     .toList();
@@ -283,10 +283,10 @@ class SupervisorTest {
     }
 
     @Test
-    void anOverdueVoteIsAnnouncedAndOnlyAConfirmedOneStartsTheRecovery() {
+    void recordsADetectionIfAVoteIsOverdueAndRecoversOnlyOnceItIsConfirmed() {
         AtomicReference<Vote.State> third = new AtomicReference<>(Vote.State.UNKNOWN);
         agreement = new FixedVotes(third);
-        testIsOver.countDown();
+        releaseHooks.countDown();
         Topology topology =
                 Topologies.parse("db1 primary\n+ db2 refused failing=10s\n  + db3 io-error", clock.instant());
         Supervisor supervisor = supervisor(topology);
@@ -307,23 +307,23 @@ class SupervisorTest {
     }
 
     @Test
-    void anOperatorLearnsWhatIsInTheWayOfARecovery() throws InterruptedException {
-        announcesSlowly = true;
+    void aRequestedRecoveryReportsThatDetectionHooksAreStillRunning() throws InterruptedException {
+        blocksDetectionHook = true;
         Topology topology = Topologies.parse("db1 primary refused failing=10s\n+ db2 io-error", clock.instant());
         Supervisor supervisor = supervisor(topology);
         observe(supervisor, topology);
-        isBeingAnnounced.await();
+        detectionHookStarted.await();
 
         CompletableFuture<RecoveryOutcome> outcome = recoverDb1(supervisor);
         review(supervisor, topology.member(DB1).orElseThrow().observation());
         await().during(Duration.ofMillis(300)).until(() -> !outcome.isDone());
-        ahead.set(Duration.ofSeconds(31));
-        RecoveryOutcome ended = outcome.join();
-        testIsOver.countDown();
-        assertThat(ended)
+        clockOffset.set(Duration.ofSeconds(31));
+        RecoveryOutcome recoveryOutcome = outcome.join();
+        releaseHooks.countDown();
+        assertThat(recoveryOutcome)
                 .isInstanceOfSatisfying(
                         RecoveryOutcome.NotAttempted.class,
-                        not -> assertThat(not.reason())
+                        notAttempted -> assertThat(notAttempted.reason())
                                 .startsWith("db1:3306 is not recovered yet: its failure detection hooks are still"
                                         + " running (OnFailureDetectionProcesses)"));
     }
@@ -332,12 +332,12 @@ class SupervisorTest {
     void anInternalErrorDoesNotStopTheSupervisor() {
         Topology topology = Topologies.parse("db1 primary\n+ db2", clock.instant());
         Supervisor supervisor = supervisor(topology);
-        Observation seen = topology.members().iterator().next().observation();
-        faults.set(1);
-        supervisor.observe(seen, Optional.empty());
-        await().until(() -> faults.get() == 0);
-        assertThat(review(supervisor, seen)).isEqualTo(seen);
-        assertThat(faults).hasValue(0);
+        Observation observation = topology.members().iterator().next().observation();
+        policyFailures.set(1);
+        supervisor.observe(observation, Optional.empty());
+        await().until(() -> policyFailures.get() == 0);
+        assertThat(review(supervisor, observation)).isEqualTo(observation);
+        assertThat(policyFailures).hasValue(0);
     }
 
     /** Otherwise the recovery would count as running for an hour, and block the next recovery. */
@@ -377,23 +377,24 @@ class SupervisorTest {
 
     /** At first the failure may result only from probes that ran at different times. */
     @Test
-    void aFailureWithNoSettingToChangeIsAnnouncedOnlyIfItPersists() {
+    void aFailureWithNoSettingToChangeIsRecordedOnlyIfItPersists() {
         enforcesExactSemiSync = true;
-        Instant begun = clock.instant();
-        String drawing = "db1 primary semi-sync-active wait=1 clients=2\n+ db2 semi-sync-replica priority=1\n+ db3";
-        Supervisor supervisor = supervisor(Topologies.parse(drawing, begun));
-        reviewAll(supervisor, drawing);
-        Topology later = Topologies.parse(drawing, begun.plusSeconds(60));
+        Instant startedAt = clock.instant();
+        String topologyText =
+                "db1 primary semi-sync-active wait=1 clients=2\n+ db2 semi-sync-replica priority=1\n+ db3";
+        Supervisor supervisor = supervisor(Topologies.parse(topologyText, startedAt));
+        reviewAll(supervisor, topologyText);
+        Topology later = Topologies.parse(topologyText, startedAt.plusSeconds(60));
         // Runs after the queued review, which must not combine the later time with the earlier probes.
         mailbox.execute(() -> {
-            ahead.set(Duration.ofSeconds(60));
+            clockOffset.set(Duration.ofSeconds(60));
             observe(supervisor, later);
         });
         await().untilAsserted(
                         () -> assertThat(log.state().recoveries().detections()).isNotEmpty());
         assertThat(log.state().recoveries().detections())
                 .singleElement()
-                .satisfies(detection -> assertThat(seenAt(detection)).isAfter(begun.plusSeconds(50)));
+                .satisfies(detection -> assertThat(seenAt(detection)).isAfter(startedAt.plusSeconds(50)));
     }
 
     /** The time of the probe that led to the detection. */
@@ -402,8 +403,8 @@ class SupervisorTest {
         return Instant.parse(evidence.substring(0, evidence.indexOf(' ')));
     }
 
-    private void reviewAll(Supervisor supervisor, String drawing) {
-        Topologies.parse(drawing, clock.instant())
+    private void reviewAll(Supervisor supervisor, String topologyText) {
+        Topologies.parse(topologyText, clock.instant())
                 .members()
                 .forEach(member -> review(supervisor, member.observation()));
     }

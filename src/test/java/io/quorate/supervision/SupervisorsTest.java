@@ -82,13 +82,13 @@ class SupervisorsTest {
 
     @Test
     void knownServersAreWatched() {
-        know(DB1, DB2);
+        addKnownServers(DB1, DB2);
         assertThat(probers.watched).containsExactly(Set.of(DB1, DB2));
     }
 
     @Test
     void aChangedFilterTakesEffectAtOnce() {
-        know(DB1, DB2);
+        addKnownServers(DB1, DB2);
 
         ignore("^db2:");
 
@@ -98,14 +98,14 @@ class SupervisorsTest {
     @Test
     void anIgnoredServerIsNotWatchedAlthoughItIsKnown() {
         ignore("^db2:");
-        know(DB1, DB2, DB3);
+        addKnownServers(DB1, DB2, DB3);
         assertThat(probers.watched).containsExactly(Set.of(DB1, DB3));
     }
 
     @Test
     void aServersNeighboursAreDiscoveredUnlessTheyAreIgnored() {
         ignore("^db2:");
-        know(DB1);
+        addKnownServers(DB1);
         assertThat(probers.watched).containsExactly(Set.of(DB1));
 
         observe(DB1);
@@ -118,7 +118,7 @@ class SupervisorsTest {
         listener = observation -> {
             throw new IllegalStateException("injected failure");
         };
-        know(DB1);
+        addKnownServers(DB1);
 
         observe(DB1);
 
@@ -128,7 +128,7 @@ class SupervisorsTest {
 
     @Test
     void aTagIsReportedOnlyToTheServersOwnCluster() {
-        know(DB1, PAY1);
+        addKnownServers(DB1, PAY1);
         observe(DB1);
         supervisors.observe(
                 Topologies.parse("pay1 primary").member(PAY1).orElseThrow().observation());
@@ -145,7 +145,7 @@ class SupervisorsTest {
 
     @Test
     void aForgottenPrimaryLeavesItsClusterWithItsLastReplica() {
-        know(DB1, DB2, DB3);
+        addKnownServers(DB1, DB2, DB3);
         observe(DB1, DB2, DB3);
         assertThat(cluster(DB1).members).containsOnlyKeys(DB1, DB2, DB3);
 
@@ -178,9 +178,9 @@ class SupervisorsTest {
 
     @Test
     void anInterruptedRecoveryIsResumedOnlyWithACurrentLogAndProbedServers() {
-        String uid = new PastRecoveries(log).begun(RecoveryKind.PRIMARY, "db1");
+        String uid = new PastRecoveries(log).addRunning(RecoveryKind.PRIMARY, "db1");
         log.setLeadership(new Leadership(true, 2, Optional.of("n1")));
-        know(DB1, DB2, DB3);
+        addKnownServers(DB1, DB2, DB3);
         observe(DB2, DB3);
         caughtUp(2);
         assertThat(cluster(DB1).resumed).isEmpty();
@@ -203,7 +203,7 @@ class SupervisorsTest {
         applyState();
     }
 
-    private void know(InstanceKey... keys) {
+    private void addKnownServers(InstanceKey... keys) {
         log.propose(new FleetChange.Discover(new TreeSet<>(Set.of(keys))));
         applyState();
     }

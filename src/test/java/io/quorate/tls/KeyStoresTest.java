@@ -21,12 +21,12 @@ class KeyStoresTest {
     void keyStoreWorksAsTrustStoreAndAsIdentity(String type, @TempDir Path folder) throws Exception {
         Certificates certificates = new Certificates(folder);
         certificates.createAuthority("ca");
-        Certificates.Issued issued = certificates.certificate("ca", "client", "DNS:client");
+        Certificates.IssuedCertificate issuedCertificate = certificates.issue("ca", "client", "DNS:client");
         Passphrases none = any -> Optional.empty();
-        X509Certificate[] chain = {Pem.certificates(issued.chain()).get(0)};
+        X509Certificate[] chain = {Pem.certificates(issuedCertificate.chain()).get(0)};
         KeyStore store = KeyStore.getInstance(type);
         store.load(null, null);
-        store.setKeyEntry("client", Pem.privateKey(issued.key(), none), new char[0], chain);
+        store.setKeyEntry("client", Pem.privateKey(issuedCertificate.key(), none), new char[0], chain);
         Path file = folder.resolve("store");
         try (OutputStream out = Files.newOutputStream(file)) {
             store.store(out, new char[0]);

@@ -94,27 +94,27 @@ class InstanceJsonTest {
     @Test
     void hasZerosForAServerThatWasNeverReached() throws IOException {
         Topology topology = SampleServers.topology("db1:3306", SampleServers.seen(SampleServers.replica("db2", "db1")));
-        JsonNode unseen = json(topology, "db1");
-        assertThat(unseen.get("Version").asText()).isEmpty();
-        assertThat(unseen.get("LastSeenTimestamp").asText()).isEmpty();
-        assertThat(unseen.get("IsLastCheckValid").asBoolean()).isFalse();
-        assertThat(unseen.get("SecondsSinceLastSeen")).hasToString("{\"Int64\":0,\"Valid\":false}");
-        assertThat(unseen.get("Problems")).hasToString("[\"last_check_invalid\"]");
-        assertThat(unseen.get("Replicas")).hasSize(1);
+        JsonNode unreachedServer = json(topology, "db1");
+        assertThat(unreachedServer.get("Version").asText()).isEmpty();
+        assertThat(unreachedServer.get("LastSeenTimestamp").asText()).isEmpty();
+        assertThat(unreachedServer.get("IsLastCheckValid").asBoolean()).isFalse();
+        assertThat(unreachedServer.get("SecondsSinceLastSeen")).hasToString("{\"Int64\":0,\"Valid\":false}");
+        assertThat(unreachedServer.get("Problems")).hasToString("[\"last_check_invalid\"]");
+        assertThat(unreachedServer.get("Replicas")).hasSize(1);
     }
 
     @Test
     void includesDowntimePromotionRuleAndUnresolvedHostname() throws IOException {
         Downtime downtime = new Downtime(key("db2"), "me", "why", NOW.minusSeconds(90), NOW.plusSeconds(30));
-        Annotations notes = new Annotations(
+        Annotations annotations = new Annotations(
                 Optional.of(downtime),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.of(PromotionRule.PREFER),
                 new TreeMap<>(),
                 "vip");
-        Topology topology =
-                Topology.of("db2:3306", List.of(SampleServers.seen(SampleServers.primary("db2", ""))), k -> notes);
+        Topology topology = Topology.of(
+                "db2:3306", List.of(SampleServers.seen(SampleServers.primary("db2", ""))), k -> annotations);
         JsonNode server = json(topology, "db2");
         assertThat(server.get("IsDowntimed").asBoolean()).isTrue();
         assertThat(server.get("DowntimeEndTimestamp").asText()).isEqualTo("2026-03-01 10:21:00");

@@ -37,24 +37,27 @@ class BackupIT {
     @TempDir
     private Path folder;
 
-    private Path file() {
+    private Path backupFile() {
         return folder.resolve("state.backup");
     }
 
     private int run(LocalNode node, String... arguments) {
         return Main.execute(Stream.concat(
                         Stream.of(arguments),
-                        Stream.of(file().toString(), "--url", node.operator().uri()))
+                        Stream.of(
+                                backupFile().toString(),
+                                "--url",
+                                node.operator().uri()))
                 .toList());
     }
 
-    private static void until(Callable<Boolean> condition) {
+    private static void awaitCondition(Callable<Boolean> condition) {
         await().atMost(Duration.ofMinutes(1)).until(condition);
     }
 
     private static LocalNode startLeader(Map<String, ?> settings) {
         LocalNode node = LocalNode.withSeeds(List.of(), settings);
-        until(() -> node.readModel().leadership().isLeader());
+        awaitCondition(() -> node.readModel().leadership().isLeader());
         return node;
     }
 
@@ -70,21 +73,23 @@ class BackupIT {
 
     @Test
     void backsUpAndRestoresTheStateInEveryLogMode() throws Exception {
-        byte[] noise = new byte[200_000];
-        new Random(1).nextBytes(noise);
-        String value = HexFormat.of().formatHex(noise);
+        byte[] randomBytes = new byte[200_000];
+        new Random(1).nextBytes(randomBytes);
+        String value = HexFormat.of().formatHex(randomBytes);
         try (LocalNode node = startLeader(Map.of())) {
             assertThat(post(node, "/hraftd/key", ("{\"k\": \"" + value + "\"}").getBytes(StandardCharsets.UTF_8)))
                     .isEqualTo(200);
             assertThat(run(node, "backup")).isZero();
-            assertThat(run(node, "backup")).as("a backup does not overwrite an existing file").isOne();
+            assertThat(run(node, "backup"))
+                    .as("a backup does not overwrite an existing file")
+                    .isOne();
         }
         SandboxServer backend = TestServers.shared(ServerDistribution.MYSQL_8_0);
         String schema = SharedLogs.newSchemaName();
         SharedLogs.grant(backend::execute, schema);
-        Map<String, ?> raft = Map.of(
+        Map<String, ?> raftSettings = Map.of(
                 "RaftEnabled", true, "RaftDataDir", folder.toString(), "RaftBind", "127.0.0.1:" + FreePort.take());
-        Map<String, ?> shared = Map.of(
+        Map<String, ?> sharedSettings = Map.of(
                 "BackendDB",
                 "mysql",
                 "MySQLOrchestratorHost",
@@ -99,13 +104,14 @@ class BackupIT {
                 SharedLogs.PASSWORD,
                 "BackendAllowUnsafeDurability",
                 true);
-        for (Map<String, ?> mode : List.<Map<String, ?>>of(raft, shared, Map.of())) {
+        for (Map<String, ?> mode : List.<Map<String, ?>>of(raftSettings, sharedSettings, Map.of())) {
             try (LocalNode node = startLeader(mode)) {
-                byte[] whole = Files.readAllBytes(file());
-                assertThat(post(node, "/api/v2/restore", Arrays.copyOf(whole, whole.length - 1)))
+                byte[] backupBytes = Files.readAllBytes(backupFile());
+                assertThat(post(node, "/api/v2/restore", Arrays.copyOf(backupBytes, backupBytes.length - 1)))
                         .isEqualTo(400);
-                assertThat(post(node, "/api/v2/restore", noise)).isEqualTo(400);
-                assertThat(post(node, "/api/v2/restore?dryrun=true", whole)).isEqualTo(400);
+                assertThat(post(node, "/api/v2/restore", randomBytes)).isEqualTo(400);
+                assertThat(post(node, "/api/v2/restore?dryrun=true", backupBytes))
+                        .isEqualTo(400);
                 assertThat(run(node, "restore", "--dry-run")).isZero();
                 assertThat(node.readModel().state().keyValues().get("k")).isEmpty();
 
@@ -121,54 +127,56 @@ class BackupIT {
         Map<String, ?> settings = Map.of("InstancePollSeconds", 1);
         try (SandboxTopology topology =
                 TestServers.topology(ServerDistribution.MYSQL_8_0).replicas(2).start()) {
-            SandboxServer old = topology.primary();
-            try (LocalNode node = LocalNode.withSeeds(List.of(old.key()), settings)) {
-                until(() -> node.readModel()
+            SandboxServer oldPrimary = topology.primary();
+            try (LocalNode node = LocalNode.withSeeds(List.of(oldPrimary.key()), settings)) {
+                awaitCondition(() -> node.readModel()
                         .state()
                         .clusters()
-                        .named(old.key().toString())
+                        .named(oldPrimary.key().toString())
                         .filter(cluster -> cluster.members().size() == 3)
                         .isPresent());
-                node.operator().command("set-cluster-alias/" + old.key() + "?alias=shop");
-                old.kill();
-                until(() -> node.readModel().state().recoveries().recoveries().stream()
+                node.operator().command("set-cluster-alias/" + oldPrimary.key() + "?alias=shop");
+                oldPrimary.kill();
+                awaitCondition(() -> node.readModel().state().recoveries().recoveries().stream()
                         .anyMatch(recovery -> recovery.successor().isPresent()));
                 assertThat(run(node, "backup")).isZero();
             }
             try (LocalNode node = startLeader(settings)) {
                 assertThat(run(node, "restore")).isZero();
-                assertThat(node.readModel().state().recoveries().servers().isFenced(old.key()))
+                assertThat(node.readModel().state().recoveries().servers().isFenced(oldPrimary.key()))
                         .isTrue();
-                old.restart();
-                until(() -> old.queryOne("SELECT @@super_read_only").equals(Optional.of("1")));
+                oldPrimary.restart();
+                awaitCondition(
+                        () -> oldPrimary.queryOne("SELECT @@super_read_only").equals(Optional.of("1")));
             }
 
             // The successor is lost, and the operator puts the old primary back into service.
-            old.execute("SET GLOBAL read_only = 0");
+            oldPrimary.execute("SET GLOBAL read_only = 0");
             for (SandboxServer replica : topology.replicas()) {
                 if (replica.queryOne("SELECT @@read_only").equals(Optional.of("0"))) {
                     replica.kill();
                 } else {
                     replica.execute(
                             "STOP REPLICA",
-                            "CHANGE REPLICATION SOURCE TO SOURCE_PORT = " + old.port(),
+                            "CHANGE REPLICATION SOURCE TO SOURCE_PORT = " + oldPrimary.port(),
                             "START REPLICA");
                 }
             }
-            until(() -> old.queryOne("SHOW REPLICAS").isPresent());
+            awaitCondition(() -> oldPrimary.queryOne("SHOW REPLICAS").isPresent());
             try (LocalNode node = startLeader(settings)) {
                 assertThat(run(node, "restore")).isZero();
-                until(() -> node.readModel()
+                awaitCondition(() -> node.readModel()
                         .view()
                         .clusterByAlias("shop")
-                        .filter(cluster -> cluster.name().equals(old.key().toString())
-                                && cluster.topology().members().size() == 2)
+                        .filter(cluster ->
+                                cluster.name().equals(oldPrimary.key().toString())
+                                        && cluster.topology().members().size() == 2)
                         .isPresent());
                 ReplicatedState state = node.readModel().state();
                 assertThat(state.recoveries().recoveries()).hasSize(1);
                 assertThat(state.recoveries().servers().all()).isEmpty();
                 assertThat(state.notes().downtimes()).isEmpty();
-                assertThat(old.queryOne("SELECT @@read_only")).contains("0");
+                assertThat(oldPrimary.queryOne("SELECT @@read_only")).contains("0");
             }
         }
     }

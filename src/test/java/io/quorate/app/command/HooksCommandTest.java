@@ -32,14 +32,15 @@ class HooksCommandTest {
     }
 
     private int runHooksTest(String... options) {
-        CommandLine line = Main.commandLine().setOut(new PrintWriter(out, true)).setErr(new PrintWriter(err, true));
+        CommandLine commandLine =
+                Main.commandLine().setOut(new PrintWriter(out, true)).setErr(new PrintWriter(err, true));
         String[] arguments = new String[options.length + 4];
         arguments[0] = "hooks";
         arguments[1] = "test";
         arguments[2] = "--config";
         arguments[3] = folder.resolve("quorate.conf.json").toString();
         System.arraycopy(options, 0, arguments, 4, options.length);
-        return line.execute(arguments);
+        return commandLine.execute(arguments);
     }
 
     @Test

@@ -25,9 +25,9 @@ class ListenerCheckTest {
     @TempDir
     private Path folder;
 
-    private Configuration configuration(String members) throws IOException {
+    private Configuration configuration(String jsonMembers) throws IOException {
         Path base = Files.writeString(folder.resolve("a.json"), "{\"ListenAddress\": \"127.0.0.1:0\"}");
-        Path file = Files.writeString(folder.resolve("b.json"), "{" + members + "}");
+        Path file = Files.writeString(folder.resolve("b.json"), "{" + jsonMembers + "}");
         return new ConfigurationLoader(ConfigEnvironment.ofProcess())
                 .load(List.of(base, file))
                 .configuration()
@@ -40,24 +40,25 @@ class ListenerCheckTest {
             RaftBind         | "RaftEnabled": true, "RaftDataDir": "raft"
             JmxListenAddress | "JmxUser": "jmx", "JmxPassword": "secret"
             """)
-    void aTakenPortIsRefusedAndAFreeOneIsReleased(String key, String others) throws IOException {
-        Configuration c;
-        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            c = configuration("\"%s\": \"127.0.0.1:%d\", %s".formatted(key, taken.getLocalPort(), others));
-            assertThatThrownBy(() -> ListenerCheck.requireFree(c)).hasMessageContaining(key);
+    void aTakenPortIsRefusedAndAFreeOneIsReleased(String key, String otherSettings) throws IOException {
+        Configuration configuration;
+        try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            configuration = configuration(
+                    "\"%s\": \"127.0.0.1:%d\", %s".formatted(key, listener.getLocalPort(), otherSettings));
+            assertThatThrownBy(() -> ListenerCheck.requireFree(configuration)).hasMessageContaining(key);
         }
-        ListenerCheck.requireFree(c);
-        ListenerCheck.requireFree(c);
+        ListenerCheck.requireFree(configuration);
+        ListenerCheck.requireFree(configuration);
     }
 
     @Test
-    void aSocketInUseIsRefusedAndAStaleOneIsNot() throws IOException {
+    void refusesASocketInUseAndAcceptsAStaleSocketFile() throws IOException {
         Path path = folder.resolve("s");
-        Configuration c = configuration("\"ListenSocket\": \"" + path + "\"");
-        try (ServerSocketChannel taken = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
-            taken.bind(UnixDomainSocketAddress.of(path));
-            assertThatThrownBy(() -> ListenerCheck.requireFree(c)).hasMessageContaining("ListenSocket");
+        Configuration configuration = configuration("\"ListenSocket\": \"" + path + "\"");
+        try (ServerSocketChannel listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            listener.bind(UnixDomainSocketAddress.of(path));
+            assertThatThrownBy(() -> ListenerCheck.requireFree(configuration)).hasMessageContaining("ListenSocket");
         }
-        assertThatCode(() -> ListenerCheck.requireFree(c)).doesNotThrowAnyException();
+        assertThatCode(() -> ListenerCheck.requireFree(configuration)).doesNotThrowAnyException();
     }
 }

@@ -38,19 +38,19 @@ class LocalCommandTest {
                         + "\", \"ListenAddress\": \""
                         + address + "\", \"AuthenticationMethod\": \"basic\", \"HTTPAuthUser\": \"me\","
                         + " \"HTTPAuthPassword\": \"secret\"" + extraSettings + "}");
-        List<String> line = new java.util.ArrayList<>(List.of("-config", file.toString()));
-        line.addAll(List.of(arguments));
-        return LocalCommand.run(line, new PrintStream(err, true, StandardCharsets.UTF_8));
+        List<String> commandLine = new java.util.ArrayList<>(List.of("-config", file.toString()));
+        commandLine.addAll(List.of(arguments));
+        return LocalCommand.run(commandLine, new PrintStream(err, true, StandardCharsets.UTF_8));
     }
 
-    private String raft() {
+    private String raftSettings() {
         return ", \"RaftEnabled\": true, \"RaftBind\": \"127.0.0.1\", \"RaftNodes\": [\"127.0.0.1\"], \"RaftDataDir\":"
                 + " \""
                 + folder + "\"";
     }
 
     @Test
-    void asksTheNodeOfTheConfigurationWithItsCredentials() throws IOException {
+    void usesTheAddressAndCredentialsFromTheConfigurationFile() throws IOException {
         assertThat(run("", "-c", "clusters")).isZero();
         assertThat(node.paths()).containsExactly("clusters-info");
         assertThat(node.requests().get(0).header("Authorization")).contains("Basic bWU6c2VjcmV0");
@@ -64,7 +64,7 @@ class LocalCommandTest {
     }
 
     @Test
-    void namesServersWithTheConfiguredPort() throws IOException {
+    void addsDefaultInstancePortToAHostWithoutAPort() throws IOException {
         node.answer("instance/db1/3307", "{}");
         run(", \"DefaultInstancePort\": 3307", "-c", "which-instance", "-i", "db1");
         assertThat(node.paths()).containsExactly("instance/db1/3307");
@@ -72,10 +72,10 @@ class LocalCommandTest {
 
     @Test
     void refusesWithRaftEnabledUnlessIgnoreRaftSetupIsGiven() throws IOException {
-        assertThat(run(raft(), "-c", "clusters")).isEqualTo(1);
+        assertThat(run(raftSettings(), "-c", "clusters")).isEqualTo(1);
         assertThat(err.toString(StandardCharsets.UTF_8)).contains("RaftEnabled").contains("quorate-client");
         assertThat(node.paths()).isEmpty();
-        assertThat(run(raft(), "-ignore-raft-setup", "-c", "clusters")).isZero();
+        assertThat(run(raftSettings(), "-ignore-raft-setup", "-c", "clusters")).isZero();
         assertThat(node.paths()).containsExactly("clusters-info");
     }
 }

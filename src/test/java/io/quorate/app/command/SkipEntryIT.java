@@ -74,30 +74,31 @@ class SkipEntryIT {
                 .load(file)
                 .configuration()
                 .orElseThrow();
-        run(log ->
-                whenLeader(log).thenCompose(led -> log.propose(put("before"))).thenCompose(done -> log.snapshot()));
+        withRunningLog(log -> whenLeader(log)
+                .thenCompose(isLeader -> log.propose(put("before")))
+                .thenCompose(done -> log.snapshot()));
     }
 
     @Test
-    void theNodeGetsPastTheEntryAndKeepsTheRest() {
-        long bad = append("nonsense".getBytes(StandardCharsets.UTF_8));
-        long good = append(StateCodec.encode(put("after")));
-        assertThat(run(RaftLog::failed)).contains(Long.toString(bad), "skip-entry");
+    void skipsAnUnreadableEntryAndKeepsTheOtherEntries() {
+        long unreadableIndex = append("nonsense".getBytes(StandardCharsets.UTF_8));
+        long readableIndex = append(StateCodec.encode(put("after")));
+        assertThat(withRunningLog(RaftLog::failed)).contains(Long.toString(unreadableIndex), "skip-entry");
 
-        assertThat(skip()).isEqualTo(2);
-        assertThat(skip("--index=" + good)).isEqualTo(2);
-        assertThat(skip("--index=" + bad)).isZero();
+        assertThat(runSkipEntry()).isEqualTo(2);
+        assertThat(runSkipEntry("--index=" + readableIndex)).isEqualTo(2);
+        assertThat(runSkipEntry("--index=" + unreadableIndex)).isZero();
 
-        ReplicatedState state = run(log ->
-                whenLeader(log).thenCompose(led -> log.propose(put("new"))).thenApply(done -> log.state()));
+        ReplicatedState state = withRunningLog(log ->
+                whenLeader(log).thenCompose(isLeader -> log.propose(put("new"))).thenApply(done -> log.state()));
         assertThat(state.keyValues().pairs()).containsOnlyKeys("before", "after", "new");
     }
 
     @Test
     void anEntryOfANewerFormatIsNotSkipped() {
-        long newer = append(StateCodec.encode(new HousekeepingChange.ActivateFormat(Formats.CURRENT + 1)));
+        long newerFormatIndex = append(StateCodec.encode(new HousekeepingChange.ActivateFormat(Formats.CURRENT + 1)));
 
-        assertThat(skip("--index=" + newer)).isEqualTo(1);
+        assertThat(runSkipEntry("--index=" + newerFormatIndex)).isEqualTo(1);
         try (StoppedNode node = StoppedNode.open(configuration)) {
             assertThat(UnreadableEntry.find(node.durable(), node.snapshot()))
                     .get()
@@ -109,7 +110,7 @@ class SkipEntryIT {
         return new KeyValueChange.PutKeyValues(new TreeMap<>(Map.of(key, "1")));
     }
 
-    private int skip(String... options) {
+    private int runSkipEntry(String... options) {
         return new CommandLine(new RaftCommand())
                 .execute(Stream.concat(Stream.of("skip-entry", "--config", file.toString()), Stream.of(options))
                         .toArray(String[]::new));
@@ -134,16 +135,16 @@ class SkipEntryIT {
     }
 
     private static CompletionStage<Boolean> whenLeader(RaftLog log) {
-        CompletableFuture<Boolean> leads = new CompletableFuture<>();
-        log.onLeadership(now -> {
-            if (now.isLeader()) {
-                leads.complete(true);
+        CompletableFuture<Boolean> becameLeader = new CompletableFuture<>();
+        log.onLeadership(leadership -> {
+            if (leadership.isLeader()) {
+                becameLeader.complete(true);
             }
         });
-        return leads;
+        return becameLeader;
     }
 
-    private <T> T run(Function<RaftLog, CompletionStage<T>> work) {
+    private <T> T withRunningLog(Function<RaftLog, CompletionStage<T>> work) {
         RaftNodeSettings settings = ToRaft.settings(configuration);
         RaftLog log = new RaftLog(settings);
         CompletableFuture<T> result = work.apply(log).toCompletableFuture();

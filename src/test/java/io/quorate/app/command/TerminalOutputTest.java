@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Text that a node returns to a {@code quorate} command cannot control the terminal. */
 class TerminalOutputTest {
 
-    private static final String ANSWER = """
+    private static final String RESPONSE = """
             {"message": TEXT, "detail": TEXT, "self": TEXT, "removed": TEXT, "warnings": [TEXT]}\
             """.replace("TEXT", "\"stored\\u001b[2J\\u009b\\u202e\"");
 
@@ -42,7 +42,7 @@ class TerminalOutputTest {
         node.createContext("/", exchange -> {
             exchange.getRequestBody().readAllBytes();
             exchange.sendResponseHeaders(status, 0);
-            exchange.getResponseBody().write(ANSWER.getBytes(StandardCharsets.UTF_8));
+            exchange.getResponseBody().write(RESPONSE.getBytes(StandardCharsets.UTF_8));
             exchange.close();
         });
         node.start();

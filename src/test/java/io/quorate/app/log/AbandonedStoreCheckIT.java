@@ -43,15 +43,15 @@ class AbandonedStoreCheckIT {
         MYSQL_RAFT("mysql", "raft");
 
         private final String backend;
-        private final String log;
+        private final String logMode;
 
-        Mode(String backend, String log) {
+        Mode(String backend, String logMode) {
             this.backend = backend;
-            this.log = log;
+            this.logMode = logMode;
         }
 
         boolean sharesStoreWith(Mode other) {
-            return backend.equals(other.backend) && log.equals("raft") == other.log.equals("raft");
+            return backend.equals(other.backend) && logMode.equals("raft") == other.logMode.equals("raft");
         }
     }
 
@@ -79,22 +79,22 @@ class AbandonedStoreCheckIT {
 
     @ParameterizedTest
     @EnumSource
-    void aStartThatWouldLeaveStateBehindIsRefused(Mode before) throws IOException {
-        assertThat(severities(before)).containsExactly(Severity.NOTE);
-        writeState(before);
-        for (Mode after : Mode.values()) {
-            assertThat(severities(after))
-                    .as("%s", after)
-                    .isEqualTo(after.sharesStoreWith(before) ? List.of() : List.of(Severity.ERROR));
+    void refusesToStartInAModeThatWouldAbandonTheStoredState(Mode previousMode) throws IOException {
+        assertThat(severities(previousMode)).containsExactly(Severity.NOTE);
+        writeState(previousMode);
+        for (Mode newMode : Mode.values()) {
+            assertThat(severities(newMode))
+                    .as("%s", newMode)
+                    .isEqualTo(newMode.sharesStoreWith(previousMode) ? List.of() : List.of(Severity.ERROR));
         }
         settings.put("StartWithNewStore", true);
-        for (Mode after : Mode.values()) {
-            assertThat(severities(after)).as("%s", after).containsExactly(Severity.WARNING);
+        for (Mode newMode : Mode.values()) {
+            assertThat(severities(newMode)).as("%s", newMode).containsExactly(Severity.WARNING);
         }
     }
 
     @Test
-    void twoLogsInOneFileAreToldApartAndBothStillStart() throws IOException {
+    void onlyWarnsWhenOneFileHoldsBothASingleNodeLogAndARaftLog() throws IOException {
         settings.put("RaftDataDir", folder.toString());
         writeState(Mode.SQLITE_RAFT);
         settings.remove("RaftDataDir");
@@ -120,8 +120,8 @@ class AbandonedStoreCheckIT {
 
     private Configuration configuration(Mode mode) throws IOException {
         settings.put("BackendDB", mode.backend);
-        settings.put("LogMode", mode.log);
-        settings.put("RaftEnabled", mode.log.equals("raft"));
+        settings.put("LogMode", mode.logMode);
+        settings.put("RaftEnabled", mode.logMode.equals("raft"));
         Path file = folder.resolve("quorate.conf.json");
         new ObjectMapper().writeValue(file.toFile(), settings);
         return new ConfigurationLoader(ConfigEnvironment.ofProcess())

@@ -1,13 +1,13 @@
 package io.quorate.app.log;
 
-import static io.quorate.log.ReplicatedLogContract.until;
+import static io.quorate.log.ReplicatedLogContract.waitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.app.LocalNode;
-import io.quorate.app.Operator;
+import io.quorate.app.OperatorClient;
 import io.quorate.cluster.Certificates;
 import io.quorate.log.shared.SharedLogs;
 import io.quorate.sandbox.FreePort;
@@ -34,7 +34,7 @@ class BackendSettingsIT {
     @TempDir
     private Path folder;
 
-    private LocalNode sample(String name, Map<String, ?> overrides) throws IOException {
+    private LocalNode startFromSample(String name, Map<String, ?> overrides) throws IOException {
         Map<String, Object> settings = new ObjectMapper()
                 .readerForMapOf(Object.class)
                 .with(JsonReadFeature.ALLOW_JAVA_COMMENTS)
@@ -45,7 +45,7 @@ class BackendSettingsIT {
         return LocalNode.withSeeds(List.of(), settings);
     }
 
-    private LocalNode onMysql(Map<String, ?> overrides) throws IOException {
+    private LocalNode startOnMysql(Map<String, ?> overrides) throws IOException {
         SharedLogs.grant(server::execute, schema);
         Map<String, Object> settings = new HashMap<>(Map.of(
                 "MySQLOrchestratorPort",
@@ -57,11 +57,11 @@ class BackendSettingsIT {
                 "BackendAllowUnsafeDurability",
                 true));
         settings.putAll(overrides);
-        return sample("semi-ha", settings);
+        return startFromSample("semi-ha", settings);
     }
 
-    private static Operator awaitLeader(LocalNode node) {
-        until(() -> node.readModel().leadership().isLeader());
+    private static OperatorClient awaitLeader(LocalNode node) {
+        waitUntil(() -> node.readModel().leadership().isLeader());
         return node.operator();
     }
 
@@ -73,14 +73,14 @@ class BackendSettingsIT {
     }
 
     private void assertRefused(Map<String, ?> settings, String cause) throws IOException {
-        try (LocalNode node = onMysql(settings)) {
+        try (LocalNode node = startOnMysql(settings)) {
             assertThatThrownBy(node::operator).hasMessageContaining(cause).hasMessageNotContaining(SharedLogs.PASSWORD);
         }
     }
 
     @Test
     void singleAndSharedModeOpenEachOthersJournal() throws IOException {
-        try (LocalNode node = onMysql(Map.of(
+        try (LocalNode node = startOnMysql(Map.of(
                 "LogMode",
                 "single",
                 "MySQLOrchestratorMaxPoolConnections",
@@ -100,9 +100,10 @@ class BackendSettingsIT {
     }
 
     @Test
-    void aSingleNodeGivesWayToOrchestratorUnlessItOnlyObserves() throws Exception {
-        try (LocalNode node = onMysql(Map.of("LogMode", "single"))) {
-            OrchestratorWatchTest.check(node, server::execute, schema + ".active_node", "last_seen_active");
+    void aNodeDoesNotLeadWhileOrchestratorIsActiveUnlessObserveOnlyIsSet() throws Exception {
+        try (LocalNode node = startOnMysql(Map.of("LogMode", "single"))) {
+            OrchestratorWatchTest.assertLeadsOnlyWhileElectionRowIsFree(
+                    node, server::execute, schema + ".active_node", "last_seen_active");
 
             server.execute("UPDATE " + schema + ".active_node SET last_seen_active = NOW() + INTERVAL 1 HOUR");
             node.restart();
@@ -117,17 +118,17 @@ class BackendSettingsIT {
 
     @Test
     void everyNodeOfASharedBackendListsAllNodes() throws IOException {
-        try (LocalNode first = onMysql(Map.of("NodeId", "n1"));
-                LocalNode second = onMysql(Map.of("NodeId", "n2"))) {
+        try (LocalNode first = startOnMysql(Map.of("NodeId", "n1"));
+                LocalNode second = startOnMysql(Map.of("NodeId", "n2"))) {
             for (LocalNode node : List.of(first, second)) {
-                until(() ->
+                waitUntil(() ->
                         node.operator().read("v2/nodes").findValuesAsText("id").equals(List.of("n1", "n2")));
             }
         }
     }
 
     @Test
-    void aRefusalNamesItsKey() throws IOException {
+    void aStartupErrorNamesTheResponsibleSetting() throws IOException {
         for (Map.Entry<String, ?> setting : List.of(
                 Map.entry("SkipOrchestratorDatabaseUpdate", true),
                 Map.entry("BackendAllowUnsafeDurability", false),
@@ -139,7 +140,7 @@ class BackendSettingsIT {
 
     @Test
     void lostEntriesAreAudited() throws IOException {
-        try (LocalNode node = onMysql(Map.of())) {
+        try (LocalNode node = startOnMysql(Map.of())) {
             awaitLeader(node).command("disable-global-recoveries");
             server.execute(
                     "START TRANSACTION",
@@ -147,15 +148,15 @@ class BackendSettingsIT {
                     "DELETE FROM " + schema + ".journal_event",
                     "UPDATE " + schema + ".journal_stream SET highest_nr = 0",
                     "COMMIT");
-            until(() ->
+            waitUntil(() ->
                     node.operator().read("audit").findValuesAsText("AuditType").contains("backend-rewound"));
             assertThat(recoverySwitch(node)).isEqualTo("enabled");
         }
     }
 
     @Test
-    void theSqliteSampleKeepsItsStateAndMemoryDoesNot() throws IOException {
-        try (LocalNode node = sample("sqlite", Map.of())) {
+    void stateSurvivesARestartWithAnSqliteFileButNotInMemory() throws IOException {
+        try (LocalNode node = startFromSample("sqlite", Map.of())) {
             awaitLeader(node).command("disable-global-recoveries");
             node.restart();
             assertThat(recoverySwitch(node)).isEqualTo("disabled");
@@ -170,7 +171,7 @@ class BackendSettingsIT {
     @Test
     void theRaftSampleStarts() throws IOException {
         String address = "127.0.0.1:" + FreePort.take();
-        try (LocalNode node = sample(
+        try (LocalNode node = startFromSample(
                 "raft", Map.of("RaftDataDir", folder.toString(), "RaftBind", address, "RaftNodes", List.of(address)))) {
             assertThat(awaitLeader(node).read("raft-state").asText()).isEqualTo("Leader");
         }
@@ -181,8 +182,8 @@ class BackendSettingsIT {
     void usesMutualTlsAndRejectsAReadOnlyServer() throws Exception {
         Certificates certificates = new Certificates(folder);
         certificates.createAuthority("ca");
-        Certificates.Issued serverCertificate = certificates.certificate("ca", "server", "IP:127.0.0.1");
-        Certificates.Issued client = certificates.certificate("ca", "client", "DNS:client");
+        Certificates.IssuedCertificate serverCertificate = certificates.issue("ca", "server", "IP:127.0.0.1");
+        Certificates.IssuedCertificate client = certificates.issue("ca", "client", "DNS:client");
         try (SandboxServer secured = TestServers.sandbox()
                 .start(ServerSpec.of(ServerDistribution.MYSQL_8_0)
                         .with(
@@ -203,10 +204,10 @@ class BackendSettingsIT {
                     client.key().toString()));
             assertRefused(tls, "MySQLOrchestratorSSL");
             tls.put("MySQLOrchestratorSSLCAFile", serverCertificate.authority().toString());
-            try (LocalNode node = onMysql(tls)) {
+            try (LocalNode node = startOnMysql(tls)) {
                 awaitLeader(node);
                 server.execute("SET GLOBAL read_only = ON");
-                until(() -> node.readModel().node().problem().orElse("").contains("1290"));
+                waitUntil(() -> node.readModel().node().problem().orElse("").contains("1290"));
                 server.execute("SET GLOBAL read_only = OFF");
                 awaitLeader(node);
                 node.restart(Map.of("MySQLOrchestratorHost", "localhost"));

@@ -60,13 +60,14 @@ class JournalMonitorTest {
     void aFailingDatabaseCausesAHandoverAndThenStopsTheNodeWithTheReason() {
         TestProbe<String> notifications = spawnMonitor(
                 () -> CompletableFuture.failedFuture(new IllegalStateException("The server at db:3306 is gone.")));
-        notifications.fishForMessage(Duration.ofSeconds(60), line -> line.equals("hand over") ? done() : more());
+        notifications.fishForMessage(
+                Duration.ofSeconds(60), line -> line.equals("hand over") ? stopFishing() : keepFishing());
         notifications.fishForMessage(
                 Duration.ofSeconds(60),
                 line -> line.startsWith("end: ")
                                 && line.contains("1 s (RaftBackendGoneSeconds): The server at db:3306 is gone.")
-                        ? done()
-                        : more());
+                        ? stopFishing()
+                        : keepFishing());
     }
 
     @Test
@@ -78,7 +79,9 @@ class JournalMonitorTest {
         });
         notifications.fishForMessage(
                 Duration.ofSeconds(60),
-                line -> line.startsWith("end: ") && line.contains("it does not answer") ? done() : more());
+                line -> line.startsWith("end: ") && line.contains("it does not answer")
+                        ? stopFishing()
+                        : keepFishing());
         assertThat(checks).hasValue(1);
     }
 
@@ -89,7 +92,8 @@ class JournalMonitorTest {
         TestProbe<String> notifications = spawnMonitor(ready, CompletableFuture::new, Duration.ofSeconds(1));
         notifications.expectNoMessage(Duration.ofSeconds(2));
         ready.complete("read");
-        notifications.fishForMessage(Duration.ofSeconds(60), line -> line.startsWith("end: ") ? done() : more());
+        notifications.fishForMessage(
+                Duration.ofSeconds(60), line -> line.startsWith("end: ") ? stopFishing() : keepFishing());
     }
 
     /**
@@ -103,11 +107,11 @@ class JournalMonitorTest {
                 .expectNoMessage(Duration.ofSeconds(2));
     }
 
-    private static akka.actor.testkit.typed.FishingOutcome done() {
+    private static akka.actor.testkit.typed.FishingOutcome stopFishing() {
         return akka.actor.testkit.typed.javadsl.FishingOutcomes.complete();
     }
 
-    private static akka.actor.testkit.typed.FishingOutcome more() {
+    private static akka.actor.testkit.typed.FishingOutcome keepFishing() {
         return akka.actor.testkit.typed.javadsl.FishingOutcomes.continueAndIgnore();
     }
 }

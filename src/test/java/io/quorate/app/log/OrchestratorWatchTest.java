@@ -32,18 +32,19 @@ class OrchestratorWatchTest {
         try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file + "?busy_timeout=30000");
                 Statement sql = connection.createStatement();
                 LocalNode node = LocalNode.withSeeds(List.of(), Map.of("SQLite3DataFile", file.toString()))) {
-            check(node, sql::execute, table, column);
+            assertLeadsOnlyWhileElectionRowIsFree(node, sql::execute, table, column);
         }
     }
 
-    static void check(LocalNode node, Backend backend, String table, String column) throws SQLException {
-        Leadership first = node.readModel().leadership();
-        assertThat(first.isLeader()).isTrue();
+    static void assertLeadsOnlyWhileElectionRowIsFree(LocalNode node, Backend backend, String table, String column)
+            throws SQLException {
+        Leadership initialLeadership = node.readModel().leadership();
+        assertThat(initialLeadership.isLeader()).isTrue();
         backend.execute("CREATE TABLE " + table + " (anchor INT PRIMARY KEY, hostname TEXT, " + column + " TIMESTAMP)");
-        String renew = "REPLACE INTO " + table + " VALUES (1, 'orc1', CURRENT_TIMESTAMP)";
+        String renewElectionRow = "REPLACE INTO " + table + " VALUES (1, 'orc1', CURRENT_TIMESTAMP)";
 
         await().atMost(Duration.ofSeconds(30)).until(() -> {
-            backend.execute(renew);
+            backend.execute(renewElectionRow);
             return !node.readModel().leadership().isLeader();
         });
         assertThat(node.readModel().node().problem().orElseThrow()).contains("orc1");
@@ -51,7 +52,7 @@ class OrchestratorWatchTest {
         backend.execute("UPDATE " + table + " SET " + column + " = '2020-01-01 00:00:00'");
         await().atMost(Duration.ofSeconds(30))
                 .until(() -> node.readModel().leadership().isLeader());
-        assertThat(node.readModel().leadership().epoch()).isGreaterThan(first.epoch());
+        assertThat(node.readModel().leadership().epoch()).isGreaterThan(initialLeadership.epoch());
         assertThat(node.readModel().node().problem()).isEmpty();
     }
 }

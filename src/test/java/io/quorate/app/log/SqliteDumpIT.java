@@ -26,12 +26,12 @@ class SqliteDumpIT {
                 List.of(), Map.of("SQLite3DataFile", folder.resolve(name).toString()));
     }
 
-    private static boolean isDisabled(LocalNode node) {
+    private static boolean areRecoveriesDisabled(LocalNode node) {
         return node.readModel().state().recoveries().areDisabled();
     }
 
-    private static void awaitDisabled(LocalNode node) {
-        await().atMost(Duration.ofMinutes(1)).until(() -> isDisabled(node));
+    private static void awaitRecoveriesDisabled(LocalNode node) {
+        await().atMost(Duration.ofMinutes(1)).until(() -> areRecoveriesDisabled(node));
     }
 
     private String dumpOfRunningNode() throws Exception {
@@ -45,18 +45,18 @@ class SqliteDumpIT {
     }
 
     @Test
-    void aDumpIsRestoredOnceAndOtherTablesStay() throws Exception {
+    void aDumpIsRestoredOnceAndOtherTablesAreUnchanged() throws Exception {
         Path file = folder.resolve("a.db");
         SqliteShell.run(file, "CREATE TABLE node_health (hostname TEXT); INSERT INTO node_health VALUES ('orc1')");
-        String others = SqliteShell.run(file, ".dump node_health");
+        String otherTablesDump = SqliteShell.run(file, ".dump node_health");
         String dump = dumpOfRunningNode();
-        assertThat(SqliteShell.run(file, ".dump node_health")).isEqualTo(others);
+        assertThat(SqliteShell.run(file, ".dump node_health")).isEqualTo(otherTablesDump);
         assertThat(SqliteShell.run(file, "PRAGMA journal_mode").strip()).isEqualTo("delete");
 
         for (String name : List.of("new.db", "a.db")) {
             SqliteShell.load(dump, folder.resolve(name));
             try (LocalNode node = start(name)) {
-                awaitDisabled(node);
+                awaitRecoveriesDisabled(node);
                 node.operator().enableRecoveries();
                 node.restart();
                 node.operator().command("ack-all-recoveries?comment=restarted");
@@ -64,13 +64,13 @@ class SqliteDumpIT {
                         folder.resolve(name),
                         state -> state.audits().records().stream()
                                 .anyMatch(audit -> audit.type().equals("ack-all-recoveries")));
-                assertThat(isDisabled(node)).isFalse();
+                assertThat(areRecoveriesDisabled(node)).isFalse();
             }
         }
     }
 
     @Test
-    void aDamagedDumpStopsTheNodeAndStaysAsItIs() throws Exception {
+    void aDamagedDumpStopsTheNodeAndIsNotModified() throws Exception {
         Path file = folder.resolve("b.db");
         SqliteShell.load(dumpOfRunningNode(), file);
         SqliteShell.run(file, "UPDATE quorate_backup SET bytes = substr(bytes, 1, 100)");
@@ -98,7 +98,7 @@ class SqliteDumpIT {
                         folder.resolve("raft").toString(),
                         "RaftBind",
                         "127.0.0.1:" + FreePort.take()))) {
-            awaitDisabled(node);
+            awaitRecoveriesDisabled(node);
         }
     }
 }

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ApiReaderTest {
-    private final SampleBackend sample = SampleBackend.named();
+    private final SampleBackend sample = SampleBackend.withPlaceholderHosts();
     private final Map<String, String> routes = new java.util.concurrent.ConcurrentHashMap<>();
 
     private void stubRoutes(boolean isHam4db, int offsetMinutes) throws IOException {
@@ -33,15 +33,16 @@ class ApiReaderTest {
                 .replace("{past}", SampleBackend.timestamp(sample.past.plusSeconds(60L * offsetMinutes)))
                 .replace("{future}", SampleBackend.timestamp(sample.future.plusSeconds(60L * offsetMinutes)))
                 .replace("{type}", isHam4db ? "mysql/" : "");
-        JsonNode all = new ObjectMapper()
+        JsonNode responses = new ObjectMapper()
                 .readTree(
                         isHam4db
                                 ? json.replace("all-instances", "mysql/search/:")
                                         .replace("\"Details", "\"Detail")
                                 : json);
-        all.fieldNames()
+        responses
+                .fieldNames()
                 .forEachRemaining(
-                        path -> routes.put("/api/" + path, all.path(path).toString()));
+                        path -> routes.put("/api/" + path, responses.path(path).toString()));
     }
 
     private ImportRequest read(String password) throws IOException {
@@ -95,7 +96,7 @@ class ApiReaderTest {
         "bulk-promotion-rules, ''",
         "check-global-recoveries, {}"
     })
-    void anUnexpectedAnswerIsNotTakenAsEmpty(String route, String body) throws IOException {
+    void failsOnAnUnexpectedResponseInsteadOfTreatingItAsEmpty(String route, String body) throws IOException {
         stubRoutes(false, 0);
         routes.put("/api/" + route, body);
         assertThatThrownBy(() -> read("right-secret")).isInstanceOf(SourceException.class);

@@ -38,13 +38,13 @@ class ImportIT {
     }
 
     @Test
-    void aSingleNodeImportsBeforeItListensAndOnlyOnce() throws Exception {
-        try (SampleBackend sample = SampleBackend.unreachable();
+    void aSingleNodeImportsOnceBeforeItAcceptsRequests() throws Exception {
+        try (SampleBackend sample = SampleBackend.withUnreachableServers();
                 LocalNode node = LocalNode.withSeeds(
                         sample.servers,
                         Map.of(
                                 "SQLite3DataFile",
-                                sample.sqlite(folder, "orchestrator").toString()))) {
+                                sample.writeSqliteFile(folder, "orchestrator").toString()))) {
             assertThat(node.operator()
                             .read("audit-recovery")
                             .at("/0/SuccessorKey/Port")
@@ -63,12 +63,12 @@ class ImportIT {
 
     @Test
     void aDamagedBackendStopsTheNodeAndTheCommandImportsACopy() throws Exception {
-        try (SampleBackend sample = SampleBackend.unreachable();
+        try (SampleBackend sample = SampleBackend.withUnreachableServers();
                 LocalNode node = LocalNode.withSeeds(
                         List.of(),
                         Map.of(
                                 "SQLite3DataFile",
-                                sample.sqlite(folder, "orchestrator", "DROP TABLE database_instance_downtime")
+                                sample.writeSqliteFile(folder, "orchestrator", "DROP TABLE database_instance_downtime")
                                         .toString()))) {
             assertThatThrownBy(node::operator)
                     .hasMessageContainingAll("database_instance_downtime", "ImportOnFirstStart");
@@ -76,7 +76,7 @@ class ImportIT {
             List<FleetEvent> events = new CopyOnWriteArrayList<>();
             var unused = node.readModel().subscribe(events::add);
             // Larger than the body limit of other requests.
-            String copy = sample.sqlite(
+            String copy = sample.writeSqliteFile(
                             folder, "orchestrator", "UPDATE topology_recovery_steps SET message = hex(zeroblob(50000))")
                     .toString();
 
@@ -94,11 +94,11 @@ class ImportIT {
 
     @ParameterizedTest
     @CsvSource({"shared, orchestrator", "single, ham4db"})
-    void anObserverImportsAMysqlSchemaWhoseElectionRowIsHeld(String mode, String program) throws Exception {
+    void anObserveOnlyNodeImportsAMysqlSchemaWhileOrchestratorIsActive(String mode, String program) throws Exception {
         SandboxServer server = TestServers.shared(ServerDistribution.MYSQL_8_0);
         String schema = SharedLogs.newSchemaName();
         SharedLogs.grant(server::execute, schema);
-        try (SampleBackend sample = SampleBackend.unreachable();
+        try (SampleBackend sample = SampleBackend.withUnreachableServers();
                 Connection connection = server.connect();
                 Statement statement = connection.createStatement()) {
             statement.execute("CREATE DATABASE " + schema);

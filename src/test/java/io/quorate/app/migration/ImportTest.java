@@ -34,15 +34,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ImportTest {
-    private final SampleBackend sample = SampleBackend.named();
+    private final SampleBackend sample = SampleBackend.withPlaceholderHosts();
     private final InstanceKey db1 = sample.servers.get(0);
     private final FakeLog log = new FakeLog();
 
     @TempDir
     private Path folder;
 
-    private ImportRequest read(String... edits) throws Exception {
-        return BackendSource.sqlite(sample.sqlite(folder, "orchestrator", edits))
+    private ImportRequest readSample(String... edits) throws Exception {
+        return BackendSource.sqlite(sample.writeSqliteFile(folder, "orchestrator", edits))
                 .orElseThrow();
     }
 
@@ -54,7 +54,7 @@ class ImportTest {
         return plan(request, replace).commit(log).toCompletableFuture().join();
     }
 
-    private Optional<String> blocker(InstanceKey key) {
+    private Optional<String> blockingRecoveryUid(InstanceKey key) {
         return log.state()
                 .recoveries()
                 .blockerOf(RecoveryKind.PRIMARY, key, key.toString(), sample.now)
@@ -64,7 +64,7 @@ class ImportTest {
     @ParameterizedTest
     @ValueSource(strings = {"orchestrator", "ham4db"})
     void importsEverythingOnceAndLeavesTheSourceUnchanged(String program) throws Exception {
-        Path file = sample.sqlite(folder, program);
+        Path file = sample.writeSqliteFile(folder, program);
         byte[] before = Files.readAllBytes(file);
         ImportRequest request = BackendSource.sqlite(file).orElseThrow();
         commit(DocumentCodec.read(DocumentCodec.toBytes(request), ImportRequest.class), false);
@@ -80,9 +80,9 @@ class ImportTest {
 
     @Test
     void readsRowsThatALiveWriterHasNotCheckpointed() throws Exception {
-        Path file = sample.sqlite(folder, "orchestrator");
-        try (Connection live = DriverManager.getConnection("jdbc:sqlite:" + file);
-                Statement statement = live.createStatement()) {
+        Path file = sample.writeSqliteFile(folder, "orchestrator");
+        try (Connection writer = DriverManager.getConnection("jdbc:sqlite:" + file);
+                Statement statement = writer.createStatement()) {
             statement.execute("DELETE FROM global_recovery_disable");
             assertThat(BackendSource.sqlite(file).orElseThrow().recoveriesDisabled())
                     .isFalse();
@@ -114,27 +114,27 @@ class ImportTest {
         ServerStatuses before = log.state().recoveries().servers();
         assertThat(before.isFenced(db1)).isTrue();
 
-        plan(read(), true).batches().stream().flatMap(List::stream).forEach(change -> {
+        plan(readSample(), true).batches().stream().flatMap(List::stream).forEach(change -> {
             log.propose(change);
             assertThat(log.state().recoveries().servers()).isEqualTo(before);
             assertThat(log.state().recoveries().running()).allMatch(recovery -> recovery.isImported());
         });
         assertThat(log.state().recoveries().recovery("second")).isPresent();
-        assertThat(blocker(sample.servers.get(1))).contains("own");
+        assertThat(blockingRecoveryUid(sample.servers.get(1))).contains("own");
     }
 
     @Test
-    void onlyReplaceOverwritesRemovesOrEnablesRecoveries() throws Exception {
-        commit(read(), false);
-        ImportRequest later = read(
+    void existingDataAndTheRecoverySwitchChangeOnlyWithTheReplaceOption() throws Exception {
+        commit(readSample(), false);
+        ImportRequest laterRequest = readSample(
                 "DELETE FROM global_recovery_disable",
                 "DELETE FROM database_instance_downtime",
                 "DELETE FROM candidate_database_instance",
                 "UPDATE database_instance_tags SET tag_value = 'etl'");
-        assertThat(commit(later, false).warnings()).hasSize(2);
+        assertThat(commit(laterRequest, false).warnings()).hasSize(2);
         sample.assertImported(log.state());
 
-        assertThat(commit(later, true).recoveriesDisabled()).isFalse();
+        assertThat(commit(laterRequest, true).recoveriesDisabled()).isFalse();
         assertThat(log.state().notes().downtimes()).isEmpty();
         assertThat(log.state().notes().candidates()).isEmpty();
         assertThat(log.state().notes().tags().get(sample.servers.get(2))).containsEntry("role", "etl");
@@ -142,19 +142,22 @@ class ImportTest {
 
     @Test
     void anUnfinishedRecoveryBlocksUntilItsResultIsImported() throws Exception {
-        commit(read("UPDATE topology_recovery SET end_recovery = NULL, is_successful = 0 WHERE uid = 'second'"), false);
+        commit(
+                readSample("UPDATE topology_recovery SET end_recovery = NULL, is_successful = 0 WHERE uid = 'second'"),
+                false);
         assertThat(log.state().recoveries().recoveries()).noneMatch(RecoveryRecord::isRunning);
-        assertThat(blocker(sample.servers.get(2))).contains("second-unfinished");
+        assertThat(blockingRecoveryUid(sample.servers.get(2))).contains("second-unfinished");
 
-        commit(read(), false);
-        assertThat(blocker(db1)).contains("second");
-        commit(read("UPDATE topology_recovery SET acknowledged = 1, in_active_period = 0"), false);
-        assertThat(sample.servers).allSatisfy(key -> assertThat(blocker(key)).isEmpty());
+        commit(readSample(), false);
+        assertThat(blockingRecoveryUid(db1)).contains("second");
+        commit(readSample("UPDATE topology_recovery SET acknowledged = 1, in_active_period = 0"), false);
+        assertThat(sample.servers)
+                .allSatisfy(key -> assertThat(blockingRecoveryUid(key)).isEmpty());
     }
 
     @Test
     void aReplacedPrimaryGetsNoAlias() throws Exception {
-        commit(read("UPDATE database_instance_downtime SET reason = 'lost-in-recovery'"), false);
+        commit(readSample("UPDATE database_instance_downtime SET reason = 'lost-in-recovery'"), false);
         assertThat(log.state().notes().aliasOverrides()).isEmpty();
     }
 
@@ -162,10 +165,10 @@ class ImportTest {
     void withAnAliasQueryOnlyOverridesAreStored() throws Exception {
         Configuration settings =
                 StartupImportTest.configuration(folder, Map.of("DetectClusterAliasQuery", "SELECT 'shop'"));
-        ImportPlan.of(read(), false, log.state(), settings, sample.now).commit(log);
+        ImportPlan.of(readSample(), false, log.state(), settings, sample.now).commit(log);
         assertThat(log.state().notes().aliasOverrides()).isEmpty();
         ImportPlan.of(
-                        read("INSERT INTO cluster_alias_override VALUES ('db1:3306', 'shop')"),
+                        readSample("INSERT INTO cluster_alias_override VALUES ('db1:3306', 'shop')"),
                         false,
                         log.state(),
                         settings,
@@ -184,15 +187,15 @@ class ImportTest {
                         "UPDATE %s SET promotion_rule = 'never' | candidate_database_instance",
                         "UPDATE %s SET port = 'x' | database_instance"
             })
-    void aDamagedTableIsNamed(String damage, String table) {
-        assertThatThrownBy(() -> read(damage.formatted(table)))
+    void theErrorNamesADamagedTable(String damage, String table) {
+        assertThatThrownBy(() -> readSample(damage.formatted(table)))
                 .isInstanceOf(SourceException.class)
                 .hasMessageContaining("table " + table);
     }
 
     @Test
-    void aDamagedFileIsNamed() throws Exception {
-        Path file = sample.sqlite(folder, "orchestrator");
+    void theErrorNamesADamagedFile() throws Exception {
+        Path file = sample.writeSqliteFile(folder, "orchestrator");
         byte[] intact = Files.readAllBytes(file);
         for (byte[] damaged : List.of(Arrays.copyOf(intact, intact.length / 2), Arrays.copyOfRange(intact, 1, 5000))) {
             Files.write(file, damaged);

@@ -32,25 +32,25 @@ public final class SampleBackend implements AutoCloseable {
     final Instant past = now.minusSeconds(300);
     final Instant future = now.plusSeconds(1800);
     final List<InstanceKey> servers = new ArrayList<>();
-    private final List<Socket> reserved = new ArrayList<>();
+    private final List<Socket> reservedSockets = new ArrayList<>();
 
     public SampleBackend(List<InstanceKey> servers) {
         this.servers.addAll(servers);
     }
 
     /** For tests that probe nothing. */
-    static SampleBackend named() {
+    static SampleBackend withPlaceholderHosts() {
         return new SampleBackend(Stream.of("db1", "db2", "db3")
                 .map(host -> new InstanceKey(host, 3306))
                 .toList());
     }
 
     /** Servers on reserved loopback ports that refuse connections. */
-    public static SampleBackend unreachable() throws IOException {
+    public static SampleBackend withUnreachableServers() throws IOException {
         SampleBackend sample = new SampleBackend(List.of());
         for (int i = 0; i < 3; i++) {
             Socket socket = new Socket();
-            sample.reserved.add(socket);
+            sample.reservedSockets.add(socket);
             socket.bind(new InetSocketAddress(java.net.InetAddress.getLoopbackAddress(), 0));
             sample.servers.add(new InstanceKey("127.0.0.1", socket.getLocalPort()));
         }
@@ -83,7 +83,7 @@ public final class SampleBackend implements AutoCloseable {
     }
 
     /** A new file in WAL mode, as orchestrator leaves it. */
-    public Path sqlite(Path folder, String program, String... edits) throws IOException, SQLException {
+    public Path writeSqliteFile(Path folder, String program, String... edits) throws IOException, SQLException {
         Path file = Files.createTempFile(folder, program + " ", ".db");
         try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file + "?journal_mode=WAL")) {
             write(connection, program, edits);
@@ -122,7 +122,7 @@ public final class SampleBackend implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        for (Socket socket : reserved) {
+        for (Socket socket : reservedSockets) {
             socket.close();
         }
     }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class StartupImportTest {
-    private final SampleBackend sample = SampleBackend.named();
+    private final SampleBackend sample = SampleBackend.withPlaceholderHosts();
 
     @TempDir
     private Path folder;
@@ -48,10 +48,12 @@ class StartupImportTest {
                 .orElseThrow();
     }
 
-    private Configuration withSource() throws Exception {
+    private Configuration configurationWithSource() throws Exception {
         return configuration(
                 folder,
-                Map.of("SQLite3DataFile", sample.sqlite(folder, "orchestrator").toString()));
+                Map.of(
+                        "SQLite3DataFile",
+                        sample.writeSqliteFile(folder, "orchestrator").toString()));
     }
 
     private StartupImport startupImport(Configuration configuration, ReplicatedLog log) {
@@ -64,12 +66,12 @@ class StartupImportTest {
     }
 
     /** The log of a leader that dies after this many changes. */
-    private static ReplicatedLog dyingAfter(int changes, FakeLog log) {
+    private static ReplicatedLog failingAfter(int changes, FakeLog log) {
         return (ReplicatedLog) java.lang.reflect.Proxy.newProxyInstance(
                 FakeLog.class.getClassLoader(),
                 new Class<?>[] {ReplicatedLog.class},
                 (proxy, method, arguments) -> method.getName().equals("propose")
-                                && log.kinds().size()
+                                && log.changeTypes().size()
                                                 + log.state()
                                                         .recoveries()
                                                         .steps()
@@ -81,26 +83,26 @@ class StartupImportTest {
 
     @Test
     void theNextLeaderCompletesAnImportThatWasInterruptedAnywhere() throws Exception {
-        Configuration configuration = withSource();
-        FakeLog whole = new FakeLog();
-        assertThat(startupImport(configuration, whole).run()).isCompleted();
-        sample.assertImported(whole.state());
-        for (int changes = 0; changes <= whole.kinds().size(); changes++) {
+        Configuration configuration = configurationWithSource();
+        FakeLog uninterruptedLog = new FakeLog();
+        assertThat(startupImport(configuration, uninterruptedLog).run()).isCompleted();
+        sample.assertImported(uninterruptedLog.state());
+        for (int changes = 0; changes <= uninterruptedLog.changeTypes().size(); changes++) {
             FakeLog log = new FakeLog();
-            assertThat(startupImport(configuration, dyingAfter(changes, log)).run())
+            assertThat(startupImport(configuration, failingAfter(changes, log)).run())
                     .isCompletedExceptionally();
             if (!log.state().fleet().known().isEmpty()) {
                 sample.assertImported(log.state());
             }
             assertThat(startupImport(configuration, log).run()).isCompleted();
-            assertThat(log.state()).as("after %d changes", changes).isEqualTo(whole.state());
+            assertThat(log.state()).as("after %d changes", changes).isEqualTo(uninterruptedLog.state());
         }
     }
 
     @Test
     void aLeaderThatCannotCompleteTheImportDisablesRecoveries() throws Exception {
         FakeLog log = new FakeLog();
-        startupImport(withSource(), dyingAfter(1, log)).run();
+        startupImport(configurationWithSource(), failingAfter(1, log)).run();
         assertThat(log.state().recoveries().areDisabled()).isFalse();
         assertThat(startupImport(configuration(folder, Map.of()), log).run()).isCompleted();
         assertThat(log.state().recoveries().areDisabled()).isTrue();
@@ -109,7 +111,7 @@ class StartupImportTest {
     @Test
     void anEarlyDiscoveryWaitsForTheImport() throws Exception {
         FakeLog log = new FakeLog();
-        assertThat(startupImport(withSource(), log)
+        assertThat(startupImport(configurationWithSource(), log)
                         .guardedLog()
                         .propose(new FleetChange.Discover(new TreeSet<>(sample.servers))))
                 .isCompleted();
@@ -118,16 +120,16 @@ class StartupImportTest {
 
     @Test
     void skipsTheImportIfTheStoreIsInUseOrWasImported() throws Exception {
-        FakeLog used = new FakeLog();
-        used.propose(new FleetChange.Discover(new TreeSet<>(sample.servers)));
-        FakeLog emptied = new FakeLog();
-        startupImport(withSource(), emptied).run();
+        FakeLog usedLog = new FakeLog();
+        usedLog.propose(new FleetChange.Discover(new TreeSet<>(sample.servers)));
+        FakeLog emptiedLog = new FakeLog();
+        startupImport(configurationWithSource(), emptiedLog).run();
         Instant later = sample.now.plus(Duration.ofDays(30));
-        emptied.propose(new FleetChange.Forget(sample.servers, sample.now));
-        emptied.propose(new HousekeepingChange.RemoveLapsed(later, later, later));
-        for (FakeLog log : List.of(used, emptied)) {
+        emptiedLog.propose(new FleetChange.Forget(sample.servers, sample.now));
+        emptiedLog.propose(new HousekeepingChange.RemoveLapsed(later, later, later));
+        for (FakeLog log : List.of(usedLog, emptiedLog)) {
             ReplicatedState before = log.state();
-            assertThat(startupImport(withSource(), log).run()).isCompleted();
+            assertThat(startupImport(configurationWithSource(), log).run()).isCompleted();
             assertThat(log.state()).isSameAs(before);
         }
     }

@@ -22,20 +22,20 @@ import org.junit.jupiter.api.Test;
 /** A running node reads its configuration file again. */
 class LiveConfigReloaderIT {
 
-    private static final ServerDistribution SERVER = ServerDistribution.MYSQL_8_0;
+    private static final ServerDistribution DISTRIBUTION = ServerDistribution.MYSQL_8_0;
 
     @Test
     void aReloadAppliesANewPasswordAndFiltersAndIgnoresAnInvalidFile() throws IOException {
         try (Sandbox sandbox = Sandbox.open(message -> {})) {
-            sandbox.whyUnavailable(SERVER).ifPresent(Assumptions::abort);
-            SandboxServer server = sandbox.start(ServerSpec.of(SERVER));
+            sandbox.whyUnavailable(DISTRIBUTION).ifPresent(Assumptions::abort);
+            SandboxServer server = sandbox.start(ServerSpec.of(DISTRIBUTION));
             try (LocalNode node = LocalNode.withSeeds(List.of(server.key()))) {
                 awaitReachability(node, server, true);
                 server.execute("ALTER USER quorate@'%' IDENTIFIED BY 'another'");
                 disconnectAll(server);
                 awaitReachability(node, server, false);
 
-                node.edit(Map.of(
+                node.editConfiguration(Map.of(
                         "MySQLTopologyPassword",
                         "another",
                         "RecoverMasterClusterFilters",
@@ -50,30 +50,31 @@ class LiveConfigReloaderIT {
                                 "Configuration reloaded; now active: MySQLTopologyPassword, RecoverMasterClusterFilters;"
                                         + " after a restart: DiscoveryMaxConcurrency");
                 awaitReachability(node, server, true);
-                assertThat(filters(node)).isEqualTo("alias=nobody");
+                assertThat(firstRecoveryFilter(node)).isEqualTo("alias=nobody");
 
-                node.edit(Map.of("RecoverMasterClusterFilters", 5));
+                node.editConfiguration(Map.of("RecoverMasterClusterFilters", 5));
                 node.reload();
                 await().atMost(Duration.ofSeconds(60))
                         .untilAsserted(
                                 () -> assertThat(node.operator().read("audit").findValuesAsText("Message"))
                                         .anyMatch(message -> message.startsWith("SIGHUP: Reload failed")
                                                 && message.contains("RecoverMasterClusterFilters")));
-                assertThat(filters(node)).isEqualTo("alias=nobody");
+                assertThat(firstRecoveryFilter(node)).isEqualTo("alias=nobody");
             }
         }
     }
 
     @Test
     void probeSettingsApplyWithoutARestart() throws IOException {
-        try (SandboxTopology servers = TestServers.topology(SERVER).replicas(1).start();
+        try (SandboxTopology servers =
+                        TestServers.topology(DISTRIBUTION).replicas(1).start();
                 LocalNode node =
                         LocalNode.withSeeds(List.of(servers.primary().key()), Map.of("InstancePollSeconds", 3600))) {
             SandboxServer replica = servers.replicas().get(0);
             servers.primary().execute("CREATE DATABASE reloaded", "GRANT ALL ON reloaded.* TO quorate@'%'");
             awaitReachability(node, replica, true);
 
-            node.edit(Map.of(
+            node.editConfiguration(Map.of(
                     "InstancePollSeconds",
                     1,
                     "DetectDataCenterQuery",
@@ -94,17 +95,17 @@ class LiveConfigReloaderIT {
         }
     }
 
-    private static String filters(LocalNode node) {
+    private static String firstRecoveryFilter(LocalNode node) {
         JsonNode details = node.operator().command("automated-recovery-filters").path("Details");
         return details.path("RecoverMasterClusterFilters").path(0).asText();
     }
 
     /** Existing connections survive a password change. */
     private static void disconnectAll(SandboxServer server) {
-        String connections = server.queryOne("SELECT GROUP_CONCAT('KILL ', id SEPARATOR ';')"
+        String killStatements = server.queryOne("SELECT GROUP_CONCAT('KILL ', id SEPARATOR ';')"
                         + " FROM information_schema.processlist WHERE user = 'quorate'")
                 .orElseThrow();
-        server.execute(connections.split(";"));
+        server.execute(killStatements.split(";"));
     }
 
     private static void awaitReachability(LocalNode node, SandboxServer server, boolean isReachable) {

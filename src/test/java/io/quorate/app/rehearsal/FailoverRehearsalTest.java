@@ -53,16 +53,17 @@ import org.slf4j.MDC;
 class FailoverRehearsalTest {
 
     private static final InstanceKey SERVER = new InstanceKey("db1", 3306);
-    private static final ReplicatedState MONITORING = new FleetChange.Discover(new TreeSet<>(List.of(SERVER)))
+    private static final ReplicatedState STATE_WITH_ONE_SERVER = new FleetChange.Discover(
+                    new TreeSet<>(List.of(SERVER)))
             .applyTo(ReplicatedState.EMPTY)
             .state();
 
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.quorate");
-    private final List<String> logged = new CopyOnWriteArrayList<>();
+    private final List<String> logLines = new CopyOnWriteArrayList<>();
     private final AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
         @Override
         protected void append(ILoggingEvent event) {
-            logged.add(event.getThreadName() + " " + event.getFormattedMessage());
+            logLines.add(event.getThreadName() + " " + event.getFormattedMessage());
         }
     };
 
@@ -95,20 +96,20 @@ class FailoverRehearsalTest {
                         hook,
                         "AuditLogFile",
                         folder.resolve("audit").toString()))) {
-            List<String> metrics = counters(node);
+            List<String> countersBefore = counters(node);
 
             List<RecoveryRecord> recoveries = FailoverRehearsal.run(2, Duration.ofHours(1), () -> false);
-            awaitNoThreads();
+            awaitNoRehearsalThreads();
 
             assertThat(recoveries).hasSize(2).allSatisfy(recovery -> {
                 assertThat(recovery.result().orElseThrow().isSuccessful()).isTrue();
                 assertThat(recovery.result().orElseThrow().errors()).isEmpty();
             });
-            assertThat(logged).isNotEmpty().noneMatch(line -> line.contains("rehearsal-"));
+            assertThat(logLines).isNotEmpty().noneMatch(line -> line.contains("rehearsal-"));
             assertThat(folder).isEmptyDirectory();
             assertThat(StateCodec.encode(node.readModel().state())).asString().doesNotContain("rehearsal-");
             assertThat(node.readModel().view().clusters()).isEmpty();
-            assertThat(counters(node)).isNotEmpty().isEqualTo(metrics);
+            assertThat(counters(node)).isNotEmpty().isEqualTo(countersBefore);
         }
     }
 
@@ -143,25 +144,26 @@ class FailoverRehearsalTest {
     }
 
     @Test
-    void waitsForAServerAndForRunningRecoveries() {
+    void doesNotRunIfNoServerIsKnownOrARecoveryIsRunning() {
         assertThat(new RehearsalSchedule(() -> ReplicatedState.EMPTY).attempt()).isFalse();
-        assertThat(new RehearsalSchedule(() -> recovering()).attempt()).isFalse();
+        assertThat(new RehearsalSchedule(() -> stateWithRunningRecovery()).attempt())
+                .isFalse();
     }
 
     @Test
     void stopsWhenARealRecoveryBeginsAndRunsAfterIt() {
         AtomicInteger reads = new AtomicInteger();
-        RehearsalSchedule schedule =
-                new RehearsalSchedule(() -> reads.incrementAndGet() == 8 ? recovering() : MONITORING);
+        RehearsalSchedule schedule = new RehearsalSchedule(
+                () -> reads.incrementAndGet() == 8 ? stateWithRunningRecovery() : STATE_WITH_ONE_SERVER);
 
         assertThat(schedule.attempt()).isFalse();
         assertThat(reads).hasValue(8);
-        awaitNoThreads();
+        awaitNoRehearsalThreads();
         assertThat(schedule.attempt()).isTrue();
     }
 
     @Test
-    void mutesOnlyItsOwnEventsOnSharedThreads() {
+    void logMuteSuppressesOnlyRehearsalEventsOnSharedThreads() {
         try (LogMute mute = LogMute.install("secret-name")) {
             mute.add("uid-1");
             logger.warn("step {}", new InstanceKey("db.secret-name.invalid", 3306));
@@ -170,7 +172,7 @@ class FailoverRehearsalTest {
             }
             logger.warn("step {}", "uid-2");
         }
-        assertThat(logged)
+        assertThat(logLines)
                 .filteredOn(line -> line.contains(" step "))
                 .singleElement()
                 .asString()
@@ -187,12 +189,12 @@ class FailoverRehearsalTest {
                 InstantSource.system());
     }
 
-    private static ReplicatedState recovering() {
+    private static ReplicatedState stateWithRunningRecovery() {
         FailureSummary failure =
                 new FailureSummary(SERVER, "DeadMaster", "", List.of(), "c", "c", "", true, false, List.of(), "");
         return new RecoveryChange.RegisterRecovery(
                         "uid", RecoveryKind.PRIMARY, failure, "n1", 1, 0, false, Instant.EPOCH, Duration.ZERO)
-                .applyTo(MONITORING)
+                .applyTo(STATE_WITH_ONE_SERVER)
                 .state();
     }
 
@@ -207,7 +209,7 @@ class FailoverRehearsalTest {
                 .toList();
     }
 
-    private static void awaitNoThreads() {
+    private static void awaitNoRehearsalThreads() {
         await().atMost(Duration.ofMinutes(1))
                 .untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet())
                         .noneMatch(thread -> thread.getName().startsWith("rehearsal-")));

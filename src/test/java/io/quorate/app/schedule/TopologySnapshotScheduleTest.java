@@ -18,9 +18,11 @@ class TopologySnapshotScheduleTest {
     void isDueAtOnceAndThenEachTimeTheIntervalHasPassed() {
         assertThat(TopologySnapshotSchedule.isDue(TopologyHistory.EMPTY, START, DAY))
                 .isTrue();
-        TopologyHistory taken = new TopologyHistory(List.of(new TopologySnapshot(START, List.of())));
-        assertThat(TopologySnapshotSchedule.isDue(taken, START.plus(DAY).minusMillis(1), DAY))
+        TopologyHistory historyWithSnapshot = new TopologyHistory(List.of(new TopologySnapshot(START, List.of())));
+        assertThat(TopologySnapshotSchedule.isDue(
+                        historyWithSnapshot, START.plus(DAY).minusMillis(1), DAY))
                 .isFalse();
-        assertThat(TopologySnapshotSchedule.isDue(taken, START.plus(DAY), DAY)).isTrue();
+        assertThat(TopologySnapshotSchedule.isDue(historyWithSnapshot, START.plus(DAY), DAY))
+                .isTrue();
     }
 }

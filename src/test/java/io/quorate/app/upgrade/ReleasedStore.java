@@ -36,8 +36,8 @@ enum ReleasedStore {
     FORMAT3_RAFT_MYSQL,
     FORMAT3_SHARED_MYSQL;
 
-    static final String STATE = "state.cbor";
-    static final String DUMP = "mysql.sql";
+    static final String STATE_FILE = "state.cbor";
+    static final String DUMP_FILE = "mysql.sql";
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -71,7 +71,7 @@ enum ReleasedStore {
     Path configure(Path folder, Optional<SandboxServer> mysql) throws IOException {
         // The address in the archived membership. The only member never connects to itself, so it can bind any port.
         String address = "127.0.0.1:" + (isMysql() ? 15870 : 28151);
-        ObjectNode keys = new ObjectMapper()
+        ObjectNode settings = new ObjectMapper()
                 .createObjectNode()
                 .put("ListenAddress", "127.0.0.1:0")
                 .put("BackendDB", isMysql() ? "mysql" : "sqlite")
@@ -82,10 +82,10 @@ enum ReleasedStore {
                 .put("DiscoverByShowSlaveHosts", true)
                 .put("InstancePollSeconds", 1);
         if (isFormat3() && !isRaft()) {
-            keys.put("LogMode", this == FORMAT3_SHARED_MYSQL ? "shared" : "single");
+            settings.put("LogMode", this == FORMAT3_SHARED_MYSQL ? "shared" : "single");
         }
         if (isRaft()) {
-            keys.put("RaftEnabled", true)
+            settings.put("RaftEnabled", true)
                     .put("NodeId", "n1")
                     .put("RaftAdvertise", address)
                     .put("RaftBind", "127.0.0.1:" + FreePort.take())
@@ -94,7 +94,7 @@ enum ReleasedStore {
         }
         if (isMysql()) {
             SandboxServer backend = mysql.orElseThrow();
-            keys.put("MySQLOrchestratorHost", "127.0.0.1")
+            settings.put("MySQLOrchestratorHost", "127.0.0.1")
                     .put("MySQLOrchestratorPort", backend.port())
                     .put("MySQLOrchestratorDatabase", schema())
                     .put("MySQLOrchestratorUser", schema())
@@ -105,7 +105,7 @@ enum ReleasedStore {
                     "GRANT ALL ON " + schema() + ".* TO " + schema());
         }
         Files.createDirectories(folder.resolve("data"));
-        return Files.writeString(folder.resolve("quorate.json"), keys.toString());
+        return Files.writeString(folder.resolve("quorate.json"), settings.toString());
     }
 
     /** Returns the body of a successful response. */

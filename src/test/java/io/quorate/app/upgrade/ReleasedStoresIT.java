@@ -21,6 +21,6 @@ class ReleasedStoresIT {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = ".*_MYSQL")
     void loadsTheCompleteStateAndKeepsNewWrites(ReleasedStore store, @TempDir Path folder) throws Exception {
-        ReleasedStoresTest.check(store, folder, Optional.of(BACKEND));
+        ReleasedStoresTest.assertLoadsAndKeepsNewWrites(store, folder, Optional.of(BACKEND));
     }
 }

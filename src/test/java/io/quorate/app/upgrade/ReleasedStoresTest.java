@@ -36,10 +36,11 @@ class ReleasedStoresTest {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = ".*_SQLITE")
     void loadsTheCompleteStateAndKeepsNewWrites(ReleasedStore store, @TempDir Path folder) throws Exception {
-        check(store, folder, Optional.empty());
+        assertLoadsAndKeepsNewWrites(store, folder, Optional.empty());
     }
 
-    static void check(ReleasedStore store, Path folder, Optional<SandboxServer> backend) throws Exception {
+    static void assertLoadsAndKeepsNewWrites(ReleasedStore store, Path folder, Optional<SandboxServer> backend)
+            throws Exception {
 
         // The audit record of the new write would change the state at an unknown time.
         Path noAudit = Files.writeString(folder.resolve("no-audit.json"), "{\"AuditToBackendDB\": false}");
@@ -47,21 +48,21 @@ class ReleasedStoresTest {
                 .load(List.of(store.configure(folder, backend), noAudit))
                 .configuration()
                 .orElseThrow();
-        JsonNode released = restore(store, folder.resolve("data"), backend);
-        assertThat(released.at("/recoveries/recoveries")).isNotEmpty();
-        JsonNode written;
+        JsonNode releasedState = restore(store, folder.resolve("data"), backend);
+        assertThat(releasedState.at("/recoveries/recoveries")).isNotEmpty();
+        JsonNode stateAfterWrite;
         try (Node node = Node.start(configuration, NodeMode.KEYS_ONLY)) {
-            awaitState(node, released);
+            awaitState(node, releasedState);
             if (store.isFormat3()) {
                 assertFencesAndPolicy(node.readModel().state());
             }
             await().atMost(Duration.ofMinutes(1))
                     .untilAsserted(
                             () -> ReleasedStore.send(node.awaitAddress(), "POST", "/hraftd/key", "{\"new\": \"1\"}"));
-            written = stateOf(node);
+            stateAfterWrite = stateOf(node);
         }
         try (Node node = Node.start(configuration, NodeMode.KEYS_ONLY)) {
-            awaitState(node, written);
+            awaitState(node, stateAfterWrite);
             assertThat(node.readModel().state().keyValues().get("new")).contains("1");
         }
     }
@@ -86,10 +87,10 @@ class ReleasedStoresTest {
         }
         if (store.isMysql()) {
             backend.orElseThrow()
-                    .execute(
-                            Files.readAllLines(data.resolve(ReleasedStore.DUMP)).toArray(String[]::new));
+                    .execute(Files.readAllLines(data.resolve(ReleasedStore.DUMP_FILE))
+                            .toArray(String[]::new));
         }
-        return read(Files.readAllBytes(data.resolve(ReleasedStore.STATE)));
+        return decodeState(Files.readAllBytes(data.resolve(ReleasedStore.STATE_FILE)));
     }
 
     private static void awaitState(Node node, JsonNode expected) {
@@ -98,11 +99,11 @@ class ReleasedStoresTest {
     }
 
     private static JsonNode stateOf(Node node) throws IOException {
-        return read(StateCodec.encode(node.readModel().state()));
+        return decodeState(StateCodec.encode(node.readModel().state()));
     }
 
     /** Omits {@code activatedFormat}, which a node raises automatically. */
-    private static JsonNode read(byte[] state) throws IOException {
+    private static JsonNode decodeState(byte[] state) throws IOException {
         return ((ObjectNode) CBOR.readTree(state)).without("activatedFormat");
     }
 }

@@ -38,11 +38,11 @@ import java.util.stream.Stream;
  */
 public final class StoreRecorder {
 
-    private final ClassLoader release;
+    private final ClassLoader releaseClassLoader;
     private final SandboxServer backend = ReleasedStore.startBackend();
 
-    private StoreRecorder(ClassLoader release) {
-        this.release = release;
+    private StoreRecorder(ClassLoader releaseClassLoader) {
+        this.releaseClassLoader = releaseClassLoader;
     }
 
     public static void main(String[] arguments) throws Exception {
@@ -68,22 +68,23 @@ public final class StoreRecorder {
     private void record(ReleasedStore store, SandboxTopology servers) throws Exception {
         Path folder = Files.createTempDirectory("store");
         Path file = store.configure(folder, Optional.of(backend));
-        Thread.currentThread().setContextClassLoader(release);
-        Class.forName("org.sqlite.JDBC", true, release);
-        Class.forName("com.mysql.cj.jdbc.Driver", true, release);
-        Object environment = call(type("config.Surroundings"), "ofProcess");
-        Object loader = type("config.ConfigurationLoader").getConstructors()[0].newInstance(environment);
+        Thread.currentThread().setContextClassLoader(releaseClassLoader);
+        Class.forName("org.sqlite.JDBC", true, releaseClassLoader);
+        Class.forName("com.mysql.cj.jdbc.Driver", true, releaseClassLoader);
+        Object environment = call(releasedClass("config.Surroundings"), "ofProcess");
+        Object loader =
+                releasedClass("config.ConfigurationLoader").getConstructors()[0].newInstance(environment);
         Object configuration = call(call(call(loader, "load", file), "configuration"), "orElseThrow");
-        Object model;
-        try (AutoCloseable node = (AutoCloseable) call(type("app.node.Node"), "start", configuration)) {
-            fill(store, (InetSocketAddress) call(node, "awaitAddress"), servers);
-            model = call(node, "readModel");
+        Object readModel;
+        try (AutoCloseable node = (AutoCloseable) call(releasedClass("app.node.Node"), "start", configuration)) {
+            populate(store, (InetSocketAddress) call(node, "awaitAddress"), servers);
+            readModel = call(node, "readModel");
         }
         Path data = folder.resolve("data");
-        Files.write(data.resolve(ReleasedStore.STATE), (byte[])
-                call(type("statemachine.StateCodec"), "encode", call(model, "state")));
+        Files.write(data.resolve(ReleasedStore.STATE_FILE), (byte[])
+                call(releasedClass("statemachine.StateCodec"), "encode", call(readModel, "state")));
         if (store.isMysql()) {
-            Files.write(data.resolve(ReleasedStore.DUMP), dump(store.schema()));
+            Files.write(data.resolve(ReleasedStore.DUMP_FILE), dump(store.schema()));
         }
         try (FileSystem zip = FileSystems.newFileSystem(store.archive(), Map.of("create", true))) {
             for (Path entry : list(data)) {
@@ -92,7 +93,8 @@ public final class StoreRecorder {
         }
     }
 
-    private static void fill(ReleasedStore store, InetSocketAddress node, SandboxTopology servers) throws Exception {
+    private static void populate(ReleasedStore store, InetSocketAddress node, SandboxTopology servers)
+            throws Exception {
         String primary = "127.0.0.1/" + servers.primary().port();
         String replica = "127.0.0.1/" + servers.replicas().get(0).port();
         String cluster = servers.primary().key().toString();
@@ -207,8 +209,8 @@ public final class StoreRecorder {
         }
     }
 
-    private Class<?> type(String name) throws ClassNotFoundException {
-        return release.loadClass("io.quorate." + name);
+    private Class<?> releasedClass(String name) throws ClassNotFoundException {
+        return releaseClassLoader.loadClass("io.quorate." + name);
     }
 
     /** @param target an object, or a class for a static method */

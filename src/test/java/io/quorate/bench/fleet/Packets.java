@@ -31,7 +31,7 @@ final class Packets {
     }
 
     /** Whether another result follows the next one. */
-    void more(boolean follows) {
+    void setMoreResults(boolean follows) {
         status = AUTOCOMMIT | (follows ? MORE_RESULTS : 0);
     }
 

@@ -62,7 +62,7 @@ public final class SimulatedFleet implements AutoCloseable {
                 .toList();
     }
 
-    public void silence(List<InstanceKey> servers) {
+    public void makeUnresponsive(List<InstanceKey> servers) {
         sendCommand(servers.stream().map(InstanceKey::host).collect(Collectors.joining(" ", "SILENT ", "")));
     }
 

@@ -43,7 +43,7 @@ Source_public_key_path Get_Source_public_key Network_Namespace
                     batch,
                     text -> Stream.of(text.split("\n;\n")).map(this::parse).toList());
             for (int i = 0; i < statements.size(); i++) {
-                out.more(i < statements.size() - 1);
+                out.setMoreResults(i < statements.size() - 1);
                 statements.get(i).run(server);
             }
         } catch (IllegalArgumentException e) {

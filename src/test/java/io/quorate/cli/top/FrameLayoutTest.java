@@ -75,11 +75,11 @@ class FrameLayoutTest {
         assertThat(selected(frameAfterKeys(fleet(cluster("x", "healthy"), cluster("y", "healthy")), 'j')))
                 .isEqualTo("y");
 
-        Snapshot later =
+        Snapshot updatedFleet =
                 fleet(cluster("w", "failing"), cluster("x", "failing"), cluster("y", "renamed", "new:3306", "healthy"));
 
-        assertThat(selected(frameAfterKeys(later))).isEqualTo("renamed");
-        assertThat(frameAfterKeys(later, KeyType.Enter).body().get(1)).startsWith("new:3306");
+        assertThat(selected(frameAfterKeys(updatedFleet))).isEqualTo("renamed");
+        assertThat(frameAfterKeys(updatedFleet, KeyType.Enter).body().get(1)).startsWith("new:3306");
     }
 
     @Test

@@ -16,21 +16,22 @@ import org.junit.jupiter.api.Test;
 
 class SnapshotSourceTest {
 
-    private final ScriptedNode first = new ScriptedNode();
-    private final ScriptedNode second = new ScriptedNode();
+    private final ScriptedNode firstNode = new ScriptedNode();
+    private final ScriptedNode secondNode = new ScriptedNode();
 
     @AfterEach
     void close() {
-        first.close();
-        second.close();
+        firstNode.close();
+        secondNode.close();
     }
 
-    private void answer(ScriptedNode node, String group, boolean isLeader) {
+    private void stubNode(ScriptedNode node, String raftClusterId, boolean isLeader) {
         node.answer("leader-check", Reply.json(isLeader ? 200 : 404, "\"\""))
                 .answer("v2/fleet", "{\"node\": {\"isLeader\": " + isLeader + "}}")
                 .answer(
                         "v2/raft",
-                        "{\"group\": \"" + group + "\", \"members\": [{\"httpUri\": \"" + second.address() + "\"}]}");
+                        "{\"group\": \"" + raftClusterId + "\", \"members\": [{\"httpUri\": \"" + secondNode.address()
+                                + "\"}]}");
     }
 
     private static SnapshotSource source(String... addresses) {
@@ -41,60 +42,60 @@ class SnapshotSourceTest {
 
     @Test
     void followsALeadershipTransferAndKeepsReadingWithoutALeader() {
-        answer(first, "g", false);
-        answer(second, "g", true);
-        SnapshotSource source = source(first.address(), second.address());
-        assertThat(second.address()).endsWith(source.read().address());
+        stubNode(firstNode, "g", false);
+        stubNode(secondNode, "g", true);
+        SnapshotSource source = source(firstNode.address(), secondNode.address());
+        assertThat(secondNode.address()).endsWith(source.read().address());
 
-        answer(first, "g", true);
-        answer(second, "g", false);
+        stubNode(firstNode, "g", true);
+        stubNode(secondNode, "g", false);
         assertThat(source.read().isFromLeader()).isFalse();
-        assertThat(first.address()).endsWith(source.read().address());
+        assertThat(firstNode.address()).endsWith(source.read().address());
 
-        answer(first, "g", false);
-        first.answer("v2/fleet", Reply.broken());
-        assertThat(second.address())
+        stubNode(firstNode, "g", false);
+        firstNode.answer("v2/fleet", Reply.broken());
+        assertThat(secondNode.address())
                 .endsWith(source.read().address())
                 .endsWith(source.read().address());
     }
 
     @Test
     void fallsBackToAnAdvertisedMemberOfTheSameRaftClusterOnly() {
-        answer(first, "g", true);
-        answer(second, "other", true);
-        SnapshotSource source = source(first.address());
+        stubNode(firstNode, "g", true);
+        stubNode(secondNode, "other", true);
+        SnapshotSource source = source(firstNode.address());
         source.read();
-        first.answer("v2/fleet", Reply.broken());
+        firstNode.answer("v2/fleet", Reply.broken());
         assertThatThrownBy(source::read).isInstanceOf(QuorateException.class);
 
-        answer(second, "g", true);
-        assertThat(second.address()).endsWith(source.read().address());
+        stubNode(secondNode, "g", true);
+        assertThat(secondNode.address()).endsWith(source.read().address());
     }
 
     @Test
     void listsNodesThatRunWithoutRaft() {
-        first.answer("v2/fleet", "{}").answer("v2/nodes", """
+        firstNode.answer("v2/fleet", "{}").answer("v2/nodes", """
                 {"leader": "a", "nodes": [{"id": "b", "voter": true, "active": true, "dataCenter": "west", "logLag": 4}]}""");
 
         assertThat(new FleetText(new Style(false))
-                        .nodes(source(first.address()).read())
+                        .nodes(source(firstNode.address()).read())
                         .get(1))
                 .matches("b +follower +up +west +4 .*");
     }
 
     @Test
     void marksDataStaleWhileAPollIsLateOrFails() {
-        first.answer("v2/fleet", "{}");
-        SnapshotSource source = source(first.address());
+        firstNode.answer("v2/fleet", "{}");
+        SnapshotSource source = source(firstNode.address());
         Poller poller = new Poller(source.read(), source::read, Duration.ofSeconds(1));
         assertThat(poller.staleness(Instant.EPOCH.plusSeconds(2))).isEmpty();
         assertThat(poller.staleness(Instant.EPOCH.plusSeconds(5))).isPresent();
 
-        first.answer("v2/fleet", Reply.broken());
+        firstNode.answer("v2/fleet", Reply.broken());
         poller.poll();
         assertThat(poller.staleness(Instant.EPOCH)).isPresent();
 
-        first.answer("v2/fleet", "{}");
+        firstNode.answer("v2/fleet", "{}");
         poller.poll();
         assertThat(poller.staleness(Instant.EPOCH)).isEmpty();
     }

@@ -27,7 +27,7 @@ class ActionsPageIT {
     private Browser browser;
 
     private WebUser user;
-    private PageNode node;
+    private WebUiNode node;
 
     @BeforeAll
     void openBrowser() {
@@ -37,15 +37,15 @@ class ActionsPageIT {
 
     @BeforeEach
     void start() {
-        node = new PageNode();
+        node = new WebUiNode();
         node.readModel.publish(SampleServers.shop());
-        browser.go(node.address() + "web/cluster/db1:3306");
+        browser.navigateTo(node.address() + "web/cluster/db1:3306");
         user.sees(".card [data-menu]");
     }
 
     @AfterEach
     void stop() {
-        browser.go("about:blank");
+        browser.navigateTo("about:blank");
         node.close();
         assertThat(browser.consoleMessages()).allMatch(line -> line.contains("Failed to load resource"));
     }
@@ -57,20 +57,20 @@ class ActionsPageIT {
     @Test
     void setsAndRemovesMetadata() {
         for (String kind : List.of("downtime", "maintenance")) {
-            user.choose(DB2, "begin-" + kind);
+            user.chooseMenuCommand(DB2, "begin-" + kind);
             user.fill("reason", "<i>disk</i>");
             user.save();
             user.sees(".server", kind + ": <i>disk</i>");
-            user.choose(DB2, "end-" + kind);
+            user.chooseMenuCommand(DB2, "end-" + kind);
             user.save();
         }
         assertThat(annotations()).isEqualTo(Annotations.NONE);
-        user.choose(DB2, "promotion-rule");
+        user.chooseMenuCommand(DB2, "promotion-rule");
         user.fill("rule", "must_not");
         user.save();
-        user.sees(WebUser.card(DB2), "must_not");
+        user.sees(WebUser.cardSelector(DB2), "must_not");
 
-        user.click(WebUser.card(DB2) + " a");
+        user.click(WebUser.cardSelector(DB2) + " a");
         user.click("[data-command=set-tag]");
         user.fill("tag", "a/b?#");
         user.fill("value", "<img>");
@@ -89,7 +89,7 @@ class ActionsPageIT {
         user.fill("confirmationSeconds", "soon");
         user.submit();
         user.sees("[data-phase=refused] [data-problem=invalid-body]", "soon");
-        user.inspect("refused");
+        user.assertAccessible("refused");
         assertThat(node.log.proposed()).hasSize(1);
         user.click("[data-close] + button");
         user.fill("confirmationSeconds", "7");
@@ -100,12 +100,12 @@ class ActionsPageIT {
 
     @Test
     void forgetsAServerOnlyAfterItsNameIsTyped() {
-        user.click(WebUser.card(DB2) + " [data-menu]");
+        user.click(WebUser.cardSelector(DB2) + " [data-menu]");
         user.sees("[data-command=any-relocate]");
-        user.inspect("menu");
+        user.assertAccessible("menu");
         user.click("[data-command=forget]");
         user.fill("confirmation", "db3:3306" + Keys.ENTER);
-        user.inspect("confirmation");
+        user.assertAccessible("confirmation");
         user.sees("dialog [type=submit]:disabled");
         assertThat(node.log.proposed()).isEmpty();
         user.fill("confirmation", "db2:3306");
@@ -128,7 +128,7 @@ class ActionsPageIT {
     @Test
     void neverSendsANameThatResolvesToTheParentResource() {
         assertThat(
-                        browser.resolved(
+                        browser.evaluateAsync(
                                 "import('/web/js/api.js').then(m => m.send({method: 'DELETE', path: m.path`instances/db2/tags/${'..'}`})).then(r => r.problem.status)"))
                 .isEqualTo("400");
         assertThat(node.log.proposed()).isEmpty();
@@ -136,7 +136,7 @@ class ActionsPageIT {
 
     @Test
     void escapeCancelsADrag() {
-        user.drag(WebUser.card(DB2), WebUser.card("db3:3306"));
+        user.drag(WebUser.cardSelector(DB2), WebUser.cardSelector("db3:3306"));
         user.sees("[data-drop]", "db3");
         browser.press(Keys.ESCAPE);
         browser.drop();
@@ -145,14 +145,14 @@ class ActionsPageIT {
     }
 
     @Test
-    void offersNothingToAReadOnlyUser() {
+    void showsNoActionsToAReadOnlyUser() {
         node.beginRecovery("connection refused");
         node.endRecovery(612, "db2", "db3");
         node.makeReadOnly();
         browser.reload();
         user.sees(".recovery");
         user.sees(".readiness[data-state]");
-        user.drag(WebUser.card(DB2), WebUser.card("db3:3306"));
+        user.drag(WebUser.cardSelector(DB2), WebUser.cardSelector("db3:3306"));
         assertThat(browser.texts(".drag-label, [data-command], [data-menu]")).isEmpty();
         browser.drop();
         Map.of(
@@ -165,7 +165,7 @@ class ActionsPageIT {
                         "discover",
                         ".welcome")
                 .forEach((page, content) -> {
-                    browser.go(node.address() + "#/" + page);
+                    browser.navigateTo(node.address() + "#/" + page);
                     user.sees(content);
                     assertThat(browser.texts("[data-command], [data-menu]"))
                             .as(page)
@@ -179,16 +179,16 @@ class ActionsPageIT {
         user.sees(".clusters", "orders");
         user.click(".brand");
         user.sees(".worst");
-        user.inspect("overview");
+        user.assertAccessible("overview");
         user.click(".worst a");
-        user.sees(WebUser.card("orders-7:3306"), "stopped");
-        user.sees(WebUser.card("orders-42:3306"), "lag 95 s");
+        user.sees(WebUser.cardSelector("orders-7:3306"), "stopped");
+        user.sees(WebUser.cardSelector("orders-42:3306"), "lag 95 s");
         assertThat(browser.texts(".card")).hasSize(6);
         assertThat(browser.texts(".server")).hasSize(201);
         user.click(".card.group");
         user.eventually(() -> assertThat(browser.texts(".server")).hasSize(66));
         browser.type(".topology-head input", "orders-19");
         user.eventually(() -> assertThat(browser.texts(".server")).hasSize(5));
-        user.inspect("wide");
+        user.assertAccessible("wide");
     }
 }

@@ -102,7 +102,7 @@ public final class Browser implements AutoCloseable {
         }
     }
 
-    public void go(String address) {
+    public void navigateTo(String address) {
         driver.get(address);
     }
 
@@ -144,12 +144,12 @@ public final class Browser implements AutoCloseable {
     }
 
     /** Evaluates a JavaScript expression in the page and returns its value as text. */
-    String value(String expression) {
+    String evaluate(String expression) {
         return String.valueOf(driver.executeScript("return String(" + expression + ")"));
     }
 
     /** Awaits a JavaScript promise in the page and returns its result as text. */
-    public String resolved(String expression) {
+    public String evaluateAsync(String expression) {
         driver.manage().timeouts().scriptTimeout(Duration.ofSeconds(60));
         return String.valueOf(driver.executeAsyncScript("const done = arguments[0]; (" + expression
                 + ").then(v => done(String(v)), e => done('failed: ' + e))"));
@@ -204,7 +204,7 @@ public final class Browser implements AutoCloseable {
     }
 
     /** @param scheme {@code light} or {@code dark} */
-    void preferColors(String scheme) {
+    void emulateColorScheme(String scheme) {
         driver.executeCdpCommand(
                 "Emulation.setEmulatedMedia",
                 Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", scheme))));

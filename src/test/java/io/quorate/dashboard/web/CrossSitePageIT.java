@@ -15,8 +15,9 @@ import org.junit.jupiter.api.Test;
 /** A page on another origin tries to change a node. The browser maps {@code *.test} to loopback. */
 class CrossSitePageIT {
 
-    private static final String IMAGE = "new Promise(done => { const image = new Image(); image.referrerPolicy = '%s';"
-            + " image.onerror = image.onload = done; image.src = '%s'; })";
+    private static final String LOAD_IMAGE_SCRIPT =
+            "new Promise(done => { const image = new Image(); image.referrerPolicy = '%s';"
+                    + " image.onerror = image.onload = done; image.src = '%s'; })";
 
     @Test
     void onlyTheNodesOwnPageChangesState() throws IOException {
@@ -28,36 +29,36 @@ class CrossSitePageIT {
             exchange.close();
         });
         site.start();
-        try (PageNode node = new PageNode();
+        try (WebUiNode node = new WebUiNode();
                 Browser browser = Browser.open()) {
             // Chromium sends Sec-Fetch-Site to 127.0.0.1, but not to a host name over plain HTTP.
             for (String address : List.of(node.address(), node.address().replace("127.0.0.1", "node.test"))) {
-                String change = address + "api/disable-global-recoveries";
-                int proposed = node.log.proposed().size();
-                browser.go("http://other.test:" + site.getAddress().getPort() + "/");
-                browser.resolved(IMAGE.formatted("origin", address + "api/stop-replica/db2/3306"));
-                browser.resolved(IMAGE.formatted("origin", change + "?1"));
-                browser.resolved(IMAGE.formatted("no-referrer", change + "?2"));
-                fetch(browser, change, "method: 'POST'");
+                String mutatingUrl = address + "api/disable-global-recoveries";
+                int proposedBefore = node.log.proposed().size();
+                browser.navigateTo("http://other.test:" + site.getAddress().getPort() + "/");
+                browser.evaluateAsync(LOAD_IMAGE_SCRIPT.formatted("origin", address + "api/stop-replica/db2/3306"));
+                browser.evaluateAsync(LOAD_IMAGE_SCRIPT.formatted("origin", mutatingUrl + "?1"));
+                browser.evaluateAsync(LOAD_IMAGE_SCRIPT.formatted("no-referrer", mutatingUrl + "?2"));
+                fetch(browser, mutatingUrl, "method: 'POST'");
                 fetch(
                         browser,
-                        change,
+                        mutatingUrl,
                         "referrerPolicy: 'no-referrer', headers: {'Accept-Language': '', 'User-Agent': 'curl'}");
                 fetch(browser, address + "hraftd/key", "method: 'POST', body: '{\"k\":\"v\"}'");
-                assertThat(node.log.proposed()).as(address).hasSize(proposed);
+                assertThat(node.log.proposed()).as(address).hasSize(proposedBefore);
 
-                browser.value("location.href = '" + address + "api/stop-replica/db2/3306'");
+                browser.evaluate("location.href = '" + address + "api/stop-replica/db2/3306'");
                 Awaitility.await()
                         .atMost(Duration.ofSeconds(60))
                         .ignoreExceptions()
                         .until(
-                                () -> browser.value("performance.getEntriesByType('navigation')[0].responseStatus"),
+                                () -> browser.evaluate("performance.getEntriesByType('navigation')[0].responseStatus"),
                                 "403"::equals);
 
-                browser.go(address);
-                assertThat(browser.resolved("fetch('" + change + "', {method: 'POST'}).then(r => r.status)"))
+                browser.navigateTo(address);
+                assertThat(browser.evaluateAsync("fetch('" + mutatingUrl + "', {method: 'POST'}).then(r => r.status)"))
                         .isEqualTo("200");
-                assertThat(node.log.proposed()).hasSize(proposed + 1);
+                assertThat(node.log.proposed()).hasSize(proposedBefore + 1);
             }
         } finally {
             site.stop(0);
@@ -66,7 +67,7 @@ class CrossSitePageIT {
 
     /** An opaque response shows that the request reached the node. */
     private static void fetch(Browser browser, String url, String options) {
-        assertThat(browser.resolved("fetch('" + url + "', {mode: 'no-cors', " + options + "}).then(r => r.type)"))
+        assertThat(browser.evaluateAsync("fetch('" + url + "', {mode: 'no-cors', " + options + "}).then(r => r.type)"))
                 .isEqualTo("opaque");
     }
 }

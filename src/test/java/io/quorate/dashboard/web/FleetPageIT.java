@@ -28,10 +28,10 @@ import org.openqa.selenium.Keys;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class FleetPageIT {
 
-    private static final String HOSTILE = "<img src=x onerror=window.broken=1>\"'&";
+    private static final String HTML_INJECTION = "<img src=x onerror=window.broken=1>\"'&";
 
     private Browser browser;
-    private PageNode node;
+    private WebUiNode node;
 
     @BeforeAll
     void openBrowser() {
@@ -47,22 +47,22 @@ class FleetPageIT {
 
     @BeforeEach
     void startNode() {
-        node = new PageNode();
+        node = new WebUiNode();
         node.readModel.publish(SampleServers.shop());
         node.readModel.publish(SampleServers.payments());
         browser.resize(1440, 900);
-        browser.preferColors("light");
+        browser.emulateColorScheme("light");
         browser.consoleMessages();
     }
 
     @AfterEach
     void stopNode() {
-        browser.go("about:blank");
+        browser.navigateTo("about:blank");
         node.close();
     }
 
     private void open(String hash) {
-        browser.go(node.address() + hash);
+        browser.navigateTo(node.address() + hash);
         eventually(() -> assertThat(browser.text(".connection")).startsWith("Live"));
     }
 
@@ -138,13 +138,13 @@ class FleetPageIT {
         assertThat(browser.text("h1")).isEqualTo("shop");
         assertThat(row("db1:3306")).contains("Primary", "writable", "8.0.31", "dc1");
         assertThat(row("db2:3306")).contains("Replica", "replicating", "0 s");
-        assertThat(browser.value("[...document.querySelectorAll('.server')].map(r => r.ariaLevel)"))
+        assertThat(browser.evaluate("[...document.querySelectorAll('.server')].map(r => r.ariaLevel)"))
                 .isEqualTo("1,2,2");
         assertNoConsoleMessages();
     }
 
     @Test
-    void showsAtOnceThatAPrimaryDied() {
+    void showsAPrimaryFailureWithoutAReload() {
         open("#/cluster/shop");
 
         node.readModel.publish(topology(
@@ -162,7 +162,7 @@ class FleetPageIT {
     }
 
     @Test
-    void followsTheServersOfAClusterThatAFailoverRenamed() {
+    void keepsShowingAClusterAfterAFailoverRenamesIt() {
         open("#/cluster/shop");
         node.beginRecovery("connection refused");
 
@@ -178,13 +178,13 @@ class FleetPageIT {
     }
 
     @Test
-    void showsEachStepOfARecoveryWithItsMillisecondsAndLetsItBeAcknowledged() {
+    void showsTimedRecoveryStepsAndAcknowledgesTheRecovery() {
         open("#/cluster/shop");
 
         node.beginRecovery("all 2 replicas lost it");
-        node.step(12, "db2:3306: chosen, most advanced");
+        node.recordStep(12, "db2:3306: chosen, most advanced");
         eventually(() -> assertThat(browser.text(".verdict")).contains("Recovering", "db2:3306: chosen"));
-        node.step(340, "db2:3306: make it writable: 28 ms");
+        node.recordStep(340, "db2:3306: make it writable: 28 ms");
         node.endRecovery(612, "db2", "db3");
 
         eventually(() -> assertThat(browser.text(".recovery-head")).contains("db2:3306 replaced db1:3306"));
@@ -197,32 +197,37 @@ class FleetPageIT {
         assertThat(browser.text(".recovery .bullets")).isEqualTo("all 2 replicas lost it");
 
         new WebUser(browser).click(".recovery-foot button");
-        eventually(
-                () -> assertThat(browser.value("document.activeElement.name")).isEqualTo("comment"));
+        eventually(() ->
+                assertThat(browser.evaluate("document.activeElement.name")).isEqualTo("comment"));
         browser.press("power supply replaced", Keys.ENTER);
 
         eventually(() -> assertThat(browser.text(".acknowledged")).contains("power supply replaced"));
         assertThat(node.log.state().recoveries().recoveries().get(0).acknowledgement())
-                .hasValueSatisfying(by -> assertThat(by.comment()).isEqualTo("power supply replaced"));
+                .hasValueSatisfying(
+                        acknowledgement -> assertThat(acknowledgement.comment()).isEqualTo("power supply replaced"));
         assertNoConsoleMessages();
     }
 
     @Test
-    void showsHostileTextsAsText() {
+    void escapesHtmlInAliasesDowntimesAndRecoverySteps() {
         node.readModel.publish(
-                topology("odd1:3306", seen(primary("odd1", HOSTILE, "odd2")), seen(replica("odd2", "odd1"))));
+                topology("odd1:3306", seen(primary("odd1", HTML_INJECTION, "odd2")), seen(replica("odd2", "odd1"))));
         node.apply(new MetadataChange.BeginDowntime(new Downtime(
-                SampleServers.key("odd2"), HOSTILE, HOSTILE, PageNode.NOW, PageNode.NOW.plusSeconds(3600))));
-        node.beginRecovery("evidence " + HOSTILE);
-        node.step(1, HOSTILE);
+                SampleServers.key("odd2"),
+                HTML_INJECTION,
+                HTML_INJECTION,
+                WebUiNode.NOW,
+                WebUiNode.NOW.plusSeconds(3600))));
+        node.beginRecovery("evidence " + HTML_INJECTION);
+        node.recordStep(1, HTML_INJECTION);
         open("#/cluster/odd1%3A3306");
 
-        assertThat(browser.text("h1")).isEqualTo(HOSTILE);
-        assertThat(row("odd2:3306")).contains("downtime: " + HOSTILE);
-        browser.go(node.address() + "#/cluster/shop");
-        eventually(() -> assertThat(browser.text(".step-message")).isEqualTo(HOSTILE));
-        assertThat(browser.value("window.broken")).isEqualTo("undefined");
-        assertThat(browser.value("document.images.length")).isEqualTo("0");
+        assertThat(browser.text("h1")).isEqualTo(HTML_INJECTION);
+        assertThat(row("odd2:3306")).contains("downtime: " + HTML_INJECTION);
+        browser.navigateTo(node.address() + "#/cluster/shop");
+        eventually(() -> assertThat(browser.text(".step-message")).isEqualTo(HTML_INJECTION));
+        assertThat(browser.evaluate("window.broken")).isEqualTo("undefined");
+        assertThat(browser.evaluate("document.images.length")).isEqualTo("0");
         assertNoConsoleMessages();
     }
 
@@ -230,7 +235,7 @@ class FleetPageIT {
     void followsTheSystemThemeUntilTheUserChoosesOne() {
         open("");
         String light = backgroundColor();
-        browser.preferColors("dark");
+        browser.emulateColorScheme("dark");
         String dark = backgroundColor();
         assertThat(dark).isNotEqualTo(light);
 
@@ -239,24 +244,24 @@ class FleetPageIT {
         browser.reload();
         assertThat(backgroundColor()).isEqualTo(light);
 
-        eventually(() -> assertThat(browser.value("document.querySelector('.bar button.theme') !== null"))
+        eventually(() -> assertThat(browser.evaluate("document.querySelector('.bar button.theme') !== null"))
                 .isEqualTo("true"));
         browser.click(".bar button.theme");
-        browser.preferColors("light");
+        browser.emulateColorScheme("light");
         eventually(() -> assertThat(backgroundColor()).isEqualTo(dark));
-        browser.value("localStorage.clear()");
+        browser.evaluate("localStorage.clear()");
         assertNoConsoleMessages();
     }
 
     private String backgroundColor() {
-        return browser.value("getComputedStyle(document.documentElement).backgroundColor");
+        return browser.evaluate("getComputedStyle(document.documentElement).backgroundColor");
     }
 
     @Test
     void supportsKeyboardNavigationOfTheTree() {
         open("#/cluster/shop");
 
-        browser.value("document.querySelector('.server').focus()");
+        browser.evaluate("document.querySelector('.server').focus()");
         browser.press(Keys.ARROW_DOWN);
         eventually(() -> assertThat(focusedRow()).isEqualTo("db2:3306"));
         browser.press(Keys.ARROW_LEFT);
@@ -272,7 +277,7 @@ class FleetPageIT {
     }
 
     private String focusedRow() {
-        return browser.value("document.activeElement.dataset.key");
+        return browser.evaluate("document.activeElement.dataset.key");
     }
 
     @Test
@@ -280,13 +285,13 @@ class FleetPageIT {
         browser.resize(390, 844);
         open("#/cluster/shop");
 
-        assertThat(browser.value("document.documentElement.scrollWidth <= innerWidth"))
+        assertThat(browser.evaluate("document.documentElement.scrollWidth <= innerWidth"))
                 .isEqualTo("true");
-        assertThat(browser.value("getComputedStyle(document.querySelector('.clusters')).display"))
+        assertThat(browser.evaluate("getComputedStyle(document.querySelector('.clusters')).display"))
                 .isEqualTo("none");
         browser.click(".brand");
         eventually(() -> assertThat(browser.texts(".cluster-title")).hasSize(2));
-        assertThat(browser.value("document.documentElement.scrollWidth <= innerWidth"))
+        assertThat(browser.evaluate("document.documentElement.scrollWidth <= innerWidth"))
                 .isEqualTo("true");
         assertNoConsoleMessages();
     }
@@ -310,11 +315,12 @@ class FleetPageIT {
     void textMeetsTheWcagContrastRatioInBothThemes() {
         open("");
         for (String scheme : new String[] {"light", "dark"}) {
-            browser.preferColors(scheme);
-            assertThat(browser.resolved(ContrastScript.LOWEST_CONTRAST))
+            browser.emulateColorScheme(scheme);
+            assertThat(browser.evaluateAsync(ContrastScript.LOWEST_CONTRAST))
                     .as("lowest contrast, " + scheme)
-                    .satisfies(weakest -> assertThat(Double.parseDouble(weakest.split(" ", 2)[0]))
-                            .as(weakest)
+                    .satisfies(lowestContrast -> assertThat(
+                                    Double.parseDouble(lowestContrast.split(" ", 2)[0]))
+                            .as(lowestContrast)
                             .isGreaterThanOrEqualTo(4.5));
         }
     }

@@ -30,19 +30,19 @@ class OperatorJourneyIT {
     private LocalNode node;
 
     private WebUser user;
-    private SandboxServer first;
-    private SandboxServer second;
-    private SandboxServer third;
+    private SandboxServer originalPrimary;
+    private SandboxServer replica1;
+    private SandboxServer replica2;
 
     @BeforeEach
     void start() {
         browser = Browser.open();
         user = new WebUser(browser);
         servers = TestServers.topology(ServerDistribution.MYSQL_8_0).replicas(2).start();
-        first = servers.primary();
-        first.execute("CREATE DATABASE shop");
-        second = servers.replicas().get(0);
-        third = servers.replicas().get(1);
+        originalPrimary = servers.primary();
+        originalPrimary.execute("CREATE DATABASE shop");
+        replica1 = servers.replicas().get(0);
+        replica2 = servers.replicas().get(1);
         node = LocalNode.withSeeds(
                 List.of(),
                 Map.of(
@@ -51,7 +51,7 @@ class OperatorJourneyIT {
                         "AuditToBackendDB",
                         true,
                         "DetectDataCenterQuery",
-                        "SELECT IF(@@port = " + third.port() + ", 'fra', 'ams')"));
+                        "SELECT IF(@@port = " + replica2.port() + ", 'fra', 'ams')"));
         open("");
     }
 
@@ -63,21 +63,22 @@ class OperatorJourneyIT {
     }
 
     private void open(String path) {
-        browser.go(node.operator().uri() + "/" + path);
+        browser.navigateTo(node.operator().uri() + "/" + path);
     }
 
     private static String card(SandboxServer server) {
-        return WebUser.card(server.key());
+        return WebUser.cardSelector(server.key());
     }
 
     @Test
     void discoversRelocatesTakesOverFailsOverAndRejoins() throws IOException {
-        third.execute("SET sql_log_bin = 0", "SET GLOBAL super_read_only = 0", "REVOKE RELOAD ON *.* FROM quorate@'%'");
-        user.inspect("empty");
+        replica2.execute(
+                "SET sql_log_bin = 0", "SET GLOBAL super_read_only = 0", "REVOKE RELOAD ON *.* FROM quorate@'%'");
+        user.assertAccessible("empty");
         discover();
-        user.sees(".callout.warning", "RELOAD", third.key().toString());
-        user.inspect("discover");
-        third.execute("SET sql_log_bin = 0", "GRANT RELOAD ON *.* TO quorate@'%'", "SET GLOBAL super_read_only = 1");
+        user.sees(".callout.warning", "RELOAD", replica2.key().toString());
+        user.assertAccessible("discover");
+        replica2.execute("SET sql_log_bin = 0", "GRANT RELOAD ON *.* TO quorate@'%'", "SET GLOBAL super_read_only = 1");
         user.click(".open-cluster");
         user.click(".page-head [data-menu]");
         user.click("[data-command=set-alias]");
@@ -87,22 +88,22 @@ class OperatorJourneyIT {
         user.sees("h1", "shop.eu");
 
         relocateByDragging();
-        refuseACycle();
+        assertCycleIsRefused();
         takeOverByDragging();
         rejoin(failOver());
         visitTheOtherPages();
 
-        node.edit(Map.of("WebMessage", "<b>Freeze</b>", "RemoveTextFromHostnameDisplay", "127.0."));
+        node.editConfiguration(Map.of("WebMessage", "<b>Freeze</b>", "RemoveTextFromHostnameDisplay", "127.0."));
         node.reload();
-        open("web/cluster/" + first.key());
+        open("web/cluster/" + originalPrimary.key());
         user.sees(".notices", "<b>Freeze</b>");
-        user.eventually(() ->
-                assertThat(browser.text(card(first) + " .server-name bdi")).isEqualTo("0.1"));
+        user.eventually(() -> assertThat(browser.text(card(originalPrimary) + " .server-name bdi"))
+                .isEqualTo("0.1"));
     }
 
     private void discover() {
         user.click("[data-command=discover]");
-        user.fill("instance", second.key().toString());
+        user.fill("instance", replica1.key().toString());
         user.save();
         user.eventually(() -> assertThat(browser.texts("td .status.ok")).hasSize(3));
     }
@@ -110,74 +111,74 @@ class OperatorJourneyIT {
     private void relocateByDragging() {
         user.sees(".readiness[data-state]");
         user.sees("[data-menu]");
-        user.drag(card(third), card(second));
+        user.drag(card(replica2), card(replica1));
         browser.drop();
-        user.sees(".plan", "SOURCE_PORT = " + second.port());
-        user.inspect("plan");
-        assertThat(third.replication().source()).contains(first.key());
+        user.sees(".plan", "SOURCE_PORT = " + replica1.port());
+        user.assertAccessible("plan");
+        assertThat(replica2.replication().source()).contains(originalPrimary.key());
         user.runPlan();
-        user.sees(".progress", third.key().toString());
-        user.inspect("progress");
+        user.sees(".progress", replica2.key().toString());
+        user.assertAccessible("progress");
         user.closeDialog();
-        assertThat(third.replication().source()).contains(second.key());
-        user.sees(card(second) + ".source");
+        assertThat(replica2.replication().source()).contains(replica1.key());
+        user.sees(card(replica1) + ".source");
     }
 
-    private void refuseACycle() {
-        browser.run("document.querySelector(\"" + card(second) + " a\").focus()");
+    private void assertCycleIsRefused() {
+        browser.run("document.querySelector(\"" + card(replica1) + " a\").focus()");
         browser.press("m");
-        user.fill("target", third.key().toString());
+        user.fill("target", replica2.key().toString());
         user.submit();
-        user.sees("[data-phase=refused] [data-problem]", third.key().toString());
+        user.sees("[data-phase=refused] [data-problem]", replica2.key().toString());
         browser.press(Keys.ESCAPE);
         user.seesNo("dialog[open]");
-        assertThat(second.replication().source()).contains(first.key());
+        assertThat(replica1.replication().source()).contains(originalPrimary.key());
     }
 
     private void takeOverByDragging() {
-        user.drag(card(second), ".takeover-target");
+        user.drag(card(replica1), ".takeover-target");
         browser.drop();
         user.awaitPhase("review");
-        user.inspect("takeover");
+        user.assertAccessible("takeover");
         user.runPlan();
-        user.sees(".progress", second.key().toString());
+        user.sees(".progress", replica1.key().toString());
         user.closeDialog();
-        user.sees(card(second) + ".primary.ok");
-        user.sees(card(first) + ".replica.ok");
-        assertThat(second.isSeenReadOnly()).isFalse();
-        assertThat(first.replication().source()).contains(second.key());
+        user.sees(card(replica1) + ".primary.ok");
+        user.sees(card(originalPrimary) + ".replica.ok");
+        assertThat(replica1.isSeenReadOnly()).isFalse();
+        assertThat(originalPrimary.replication().source()).contains(replica1.key());
     }
 
     private SandboxServer failOver() {
-        node.operator().acknowledgeAll();
+        node.operator().acknowledgeAllRecoveries();
         user.sees(".readiness[data-state=ready]");
-        second.kill();
-        user.sees(card(second) + ".former.failing");
+        replica1.kill();
+        user.sees(card(replica1) + ".former.failing");
         user.eventually(() -> assertThat(browser.texts(".recovery.ok")).hasSize(2));
-        SandboxServer promoted = first.isSeenReadOnly() ? third : first;
+        SandboxServer promoted = originalPrimary.isSeenReadOnly() ? replica2 : originalPrimary;
         user.sees(card(promoted) + ".primary.ok");
         user.seesNo(".clusters");
         user.sees("h1", "shop.eu");
-        user.inspect("failover");
+        user.assertAccessible("failover");
         return promoted;
     }
 
     private void rejoin(SandboxServer promoted) {
-        second.start();
-        user.sees(card(second), "read-only");
+        replica1.start();
+        user.sees(card(replica1), "read-only");
         user.click("[data-command=rejoin]");
         user.submit();
         user.runPlan();
         user.closeDialog();
-        user.sees(card(second) + ".replica.ok");
+        user.sees(card(replica1) + ".replica.ok");
         user.sees(".verdict.ok");
-        assertThat(second.replication().source()).contains(promoted.key());
-        assertThat(second.replication().isRunning()).isTrue();
+        assertThat(replica1.replication().source()).contains(promoted.key());
+        assertThat(replica1.replication().isRunning()).isTrue();
     }
 
     private void visitTheOtherPages() {
-        String failed = second.key().toString();
-        node.operator().command("submit-pool-instances/readers?instances=" + failed + "," + third.key());
+        String failed = replica1.key().toString();
+        node.operator().command("submit-pool-instances/readers?instances=" + failed + "," + replica2.key());
         visit("readiness", "#/cluster/shop.eu/readiness", "[data-gate]");
         visit("policy", "#/cluster/shop.eu/policy", "[data-setting]");
         visit("servers", "#/servers?state=primary", "table[aria-label=servers]");
@@ -185,7 +186,7 @@ class OperatorJourneyIT {
                 "server",
                 "#/server/" + failed,
                 ".columns .facts",
-                second.queryOne("SELECT @@server_uuid").orElseThrow());
+                replica1.queryOne("SELECT @@server_uuid").orElseThrow());
         visit("recoveries", "#/recoveries?cluster=shop.eu", "table[aria-label=recoveries]", failed);
         visit("detections", "#/detections", "table[aria-label=detections]", failed);
         visit("pools", "#/pools", "table[aria-label=pools]", "readers", failed);
@@ -200,7 +201,7 @@ class OperatorJourneyIT {
     private void visit(String name, String path, String selector, String... texts) {
         open(path);
         user.sees(selector, texts);
-        user.inspect(name);
+        user.assertAccessible(name);
     }
 
     @Test
@@ -208,91 +209,92 @@ class OperatorJourneyIT {
     void changesServersFromTheActionsMenu() {
         discover();
         user.click(".open-cluster");
-        user.run(third.key(), "stop-replica");
-        assertThat(third.replication().isRunning()).isFalse();
-        user.run(third.key(), "start-replica");
-        user.run(third.key(), "restart-replica");
-        assertThat(third.replication().isRunning()).isTrue();
+        user.runMenuCommand(replica2.key(), "stop-replica");
+        assertThat(replica2.replication().isRunning()).isFalse();
+        user.runMenuCommand(replica2.key(), "start-replica");
+        user.runMenuCommand(replica2.key(), "restart-replica");
+        assertThat(replica2.replication().isRunning()).isTrue();
         repairErrantTransactions();
-        refuseAnOutdatedPlan();
-        confirm(third, "detach");
-        assertThat(third.replication().isRunning()).isFalse();
-        open("#/server/" + third.key());
+        assertOutdatedPlanIsRefused();
+        runWithConfirmation(replica2, "detach");
+        assertThat(replica2.replication().isRunning()).isFalse();
+        open("#/server/" + replica2.key());
         user.sees(".facts", "detached");
         user.click("[data-menu]");
         user.click("[data-command=reattach]");
         user.runPlan();
         user.closeDialog();
-        assertThat(third.replication().source()).contains(first.key());
-        third.replication().start();
+        assertThat(replica2.replication().source()).contains(originalPrimary.key());
+        replica2.replication().start();
 
-        open("#/cluster/" + first.key());
-        user.sees(card(third) + ".ok");
-        user.choose(first.key(), "failover");
-        user.fill("target", second.key().toString());
+        open("#/cluster/" + originalPrimary.key());
+        user.sees(card(replica2) + ".ok");
+        user.chooseMenuCommand(originalPrimary.key(), "failover");
+        user.fill("target", replica1.key().toString());
         user.submit();
-        user.confirm(first.key());
-        assertThat(second.isSeenReadOnly()).isFalse();
+        user.confirm(originalPrimary.key());
+        assertThat(replica1.isSeenReadOnly()).isFalse();
         recoverManually();
     }
 
     private void repairErrantTransactions() {
-        confirm(third, "set-writable");
-        assertThat(third.isSeenReadOnly()).isFalse();
-        third.execute("CREATE DATABASE errant");
-        user.sees(card(third), "errant");
-        confirm(third, "forget-errant");
-        String uuid = third.queryOne("SELECT @@server_uuid").orElseThrow();
-        assertThat(third.queryOne("SELECT @@gtid_executed").orElse("")).doesNotContain(uuid);
+        runWithConfirmation(replica2, "set-writable");
+        assertThat(replica2.isSeenReadOnly()).isFalse();
+        replica2.execute("CREATE DATABASE errant");
+        user.sees(card(replica2), "errant");
+        runWithConfirmation(replica2, "forget-errant");
+        String uuid = replica2.queryOne("SELECT @@server_uuid").orElseThrow();
+        assertThat(replica2.queryOne("SELECT @@gtid_executed").orElse("")).doesNotContain(uuid);
 
-        first.execute("CREATE DATABASE errant");
-        user.sees(card(third), "SQL stopped");
-        confirm(third, "skip-query");
-        assertThat(third.replication().isRunning()).isTrue();
+        originalPrimary.execute("CREATE DATABASE errant");
+        user.sees(card(replica2), "SQL stopped");
+        runWithConfirmation(replica2, "skip-query");
+        assertThat(replica2.replication().isRunning()).isTrue();
 
-        third.execute("CREATE DATABASE injected");
-        user.sees(card(third), "errant");
-        user.choose(third.key(), "inject-errant");
+        replica2.execute("CREATE DATABASE injected");
+        user.sees(card(replica2), "errant");
+        user.chooseMenuCommand(replica2.key(), "inject-errant");
         user.submit();
-        user.confirm(third.key());
-        assertThat(first.queryOne("SELECT @@gtid_executed").orElse("")).contains(uuid);
-        user.run(third.key(), "set-read-only");
-        assertThat(third.isSeenReadOnly()).isTrue();
+        user.confirm(replica2.key());
+        assertThat(originalPrimary.queryOne("SELECT @@gtid_executed").orElse(""))
+                .contains(uuid);
+        user.runMenuCommand(replica2.key(), "set-read-only");
+        assertThat(replica2.isSeenReadOnly()).isTrue();
     }
 
-    private void refuseAnOutdatedPlan() {
-        user.choose(third.key(), "relocate");
-        user.fill("target", second.key().toString());
+    private void assertOutdatedPlanIsRefused() {
+        user.chooseMenuCommand(replica2.key(), "relocate");
+        user.fill("target", replica1.key().toString());
         user.submit();
         user.awaitPhase("review");
-        third.replication().stop();
+        replica2.replication().stop();
         user.submit();
         user.sees("[data-phase=refused] [data-problem=topology-changed]");
         user.closeDialog();
-        assertThat(third.replication().source()).contains(first.key());
-        third.replication().start();
+        assertThat(replica2.replication().source()).contains(originalPrimary.key());
+        replica2.replication().start();
     }
 
     private void recoverManually() {
         user.click(".bar [data-command=switch-recoveries]");
         user.save();
-        user.sees(card(second) + ".primary.ok");
-        user.sees(card(third) + ".replica.ok");
-        second.kill();
+        user.sees(card(replica1) + ".primary.ok");
+        user.sees(card(replica2) + ".replica.ok");
+        replica1.kill();
         user.sees(".verdict.failing");
-        user.inspect("failing");
+        user.assertAccessible("failing");
         user.click("a[href$='/readiness']");
         user.sees("h2 code", "dead_primary");
-        user.inspect("why");
+        user.assertAccessible("why");
         user.click(".page-head [data-command=recover]");
-        user.sees(".plan", third.key().toString());
-        user.inspect("recover");
-        user.confirm(second.key());
-        assertThat(third.isSeenReadOnly()).isFalse();
+        user.sees(".plan", replica2.key().toString());
+        user.assertAccessible("recover");
+        user.confirm(replica1.key());
+        assertThat(replica2.isSeenReadOnly()).isFalse();
     }
 
-    private void confirm(SandboxServer server, String command) {
-        user.choose(server.key(), command);
+    private void runWithConfirmation(SandboxServer server, String command) {
+        user.chooseMenuCommand(server.key(), command);
         user.confirm(server.key());
     }
 }

@@ -12,13 +12,13 @@ import org.junit.jupiter.api.TestInstance;
 class PageModulesIT {
 
     private Browser browser;
-    private PageNode node;
+    private WebUiNode node;
 
     @BeforeAll
     void open() {
         browser = Browser.open();
-        node = new PageNode();
-        browser.go(node.address());
+        node = new WebUiNode();
+        browser.navigateTo(node.address());
     }
 
     @AfterAll
@@ -32,7 +32,7 @@ class PageModulesIT {
     }
 
     private String evaluate(String module, String body) {
-        return browser.resolved("import('/web/js/" + module + ".js').then((m) => { " + body + " })");
+        return browser.evaluateAsync("import('/web/js/" + module + ".js').then((m) => { " + body + " })");
     }
 
     /** @param servers space-separated {@code name<source} entries; a name alone has no source */
@@ -80,7 +80,7 @@ class PageModulesIT {
 
     @Test
     void keepsTheFocusWhenEarlierSiblingsAreAddedOrRemoved() {
-        String kept = evaluate("dom", """
+        String results = evaluate("dom", """
                 const box = document.body.appendChild(document.createElement('div'));
                 const render = m.renderer(box);
                 const page = (news) => m.h('div', null, m.h('section', null, 'verdict'), news && m.h('section', null, 'news'),
@@ -95,12 +95,12 @@ class PageModulesIT {
                 box.remove();
                 return results.join(' ');
                 """);
-        assertThat(kept).isEqualTo("true true true");
+        assertThat(results).isEqualTo("true true true");
     }
 
     @Test
     void reusesTheElementsOfReorderedSiblings() {
-        String kept = evaluate("dom", """
+        String results = evaluate("dom", """
                 const box = document.createElement('div');
                 const render = m.renderer(box);
                 const list = (keys) => m.h('ul', null, [...keys].map((k) => m.h('li', { key: k }, k)));
@@ -117,7 +117,7 @@ class PageModulesIT {
                 return results.join();
                 """);
 
-        assertThat(kept).isEqualTo("true,true,true,true,true");
+        assertThat(results).isEqualTo("true,true,true,true,true");
     }
 
     @Test

@@ -16,7 +16,7 @@ public final class SampleFleet implements AutoCloseable {
 
     private static final List<String> DATA_CENTERS = List.of("ams", "fra", "lon");
 
-    private final PageNode node = new PageNode();
+    private final WebUiNode node = new WebUiNode();
 
     public SampleFleet() {
         node.readModel.publish(wideCluster());
@@ -49,30 +49,30 @@ public final class SampleFleet implements AutoCloseable {
         };
     }
 
-    private static Instance inDataCenter(String dataCenter, Instance s) {
+    private static Instance inDataCenter(String dataCenter, Instance instance) {
         return new Instance(
-                s.key(),
-                s.alias(),
-                s.serverId(),
-                s.serverUuid(),
-                s.version(),
-                s.uptime(),
-                s.isReadOnly(),
-                s.isSuperReadOnly(),
-                s.binaryLog(),
-                s.gtid(),
-                s.channels(),
-                s.lag(),
-                s.semiSync(),
-                s.group(),
-                s.replicas(),
+                instance.key(),
+                instance.alias(),
+                instance.serverId(),
+                instance.serverUuid(),
+                instance.version(),
+                instance.uptime(),
+                instance.isReadOnly(),
+                instance.isSuperReadOnly(),
+                instance.binaryLog(),
+                instance.gtid(),
+                instance.channels(),
+                instance.lag(),
+                instance.semiSync(),
+                instance.group(),
+                instance.replicas(),
                 new ServerLocation(dataCenter, "eu", "prod"),
-                s.promotionRule(),
-                s.clusterAlias(),
-                s.clusterDomain(),
-                s.usesPseudoGtid(),
-                s.replicationCredentialsAvailable(),
-                s.hindrances(),
+                instance.promotionRule(),
+                instance.clusterAlias(),
+                instance.clusterDomain(),
+                instance.usesPseudoGtid(),
+                instance.replicationCredentialsAvailable(),
+                instance.hindrances(),
                 ScheduledEvents.NONE,
                 ServerSettings.NONE);
     }

@@ -1,6 +1,6 @@
 package io.quorate.dashboard.web;
 
-import static io.quorate.dashboard.web.WebUser.card;
+import static io.quorate.dashboard.web.WebUser.cardSelector;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.app.LocalNode;
@@ -30,9 +30,9 @@ class TopologyActionsIT {
     private LocalNode node;
 
     private WebUser user;
-    private SandboxServer first;
-    private SandboxServer second;
-    private SandboxServer third;
+    private SandboxServer originalPrimary;
+    private SandboxServer replica1;
+    private SandboxServer replica2;
 
     /** MySQL 9, for its clone plugin. */
     @BeforeEach
@@ -40,17 +40,18 @@ class TopologyActionsIT {
         browser = Browser.open();
         user = new WebUser(browser);
         servers = TestServers.topology(ServerDistribution.MYSQL_9).replicas(2).start();
-        first = servers.primary();
-        second = servers.replicas().get(0);
-        third = servers.replicas().get(1);
-        first.execute(
+        originalPrimary = servers.primary();
+        replica1 = servers.replicas().get(0);
+        replica2 = servers.replicas().get(1);
+        originalPrimary.execute(
                 "GRANT BACKUP_ADMIN, CLONE_ADMIN, REFERENCES ON *.* TO quorate@'%'",
                 "GRANT INSERT ON mysql.plugin TO quorate@'%'");
         node = LocalNode.withSeeds(
-                List.of(first.key()), Map.of("InstancePollSeconds", 1, "DetectClusterAliasQuery", "SELECT 'shop'"));
+                List.of(originalPrimary.key()),
+                Map.of("InstancePollSeconds", 1, "DetectClusterAliasQuery", "SELECT 'shop'"));
         open("cluster/shop");
-        user.sees(card(second.key()) + ".ok");
-        user.sees(card(third.key()) + ".ok");
+        user.sees(cardSelector(replica1.key()) + ".ok");
+        user.sees(cardSelector(replica2.key()) + ".ok");
     }
 
     @AfterEach
@@ -62,83 +63,83 @@ class TopologyActionsIT {
 
     @Test
     void rearrangesAndResetsReplicas() {
-        user.run(second.key(), "take-siblings");
-        assertThat(third.replication().source()).contains(second.key());
-        user.sees(card(second.key()) + ".source");
+        user.runMenuCommand(replica1.key(), "take-siblings");
+        assertThat(replica2.replication().source()).contains(replica1.key());
+        user.sees(cardSelector(replica1.key()) + ".source");
 
-        user.run(third.key(), "take-source");
-        assertThat(second.replication().source()).contains(third.key());
-        assertThat(third.replication().source()).contains(first.key());
+        user.runMenuCommand(replica2.key(), "take-source");
+        assertThat(replica1.replication().source()).contains(replica2.key());
+        assertThat(replica2.replication().source()).contains(originalPrimary.key());
 
-        user.choose(third.key(), "relocate-replicas");
-        user.fill("target", first.key().toString());
+        user.chooseMenuCommand(replica2.key(), "relocate-replicas");
+        user.fill("target", originalPrimary.key().toString());
         user.submit();
         user.runPlan();
         user.closeDialog();
-        assertThat(second.replication().source()).contains(first.key());
+        assertThat(replica1.replication().source()).contains(originalPrimary.key());
 
-        node.operator().command("register-candidate/127.0.0.1/" + third.port() + "/must_not");
-        user.run(first.key(), "regroup");
-        assertThat(third.replication().source()).contains(second.key());
+        node.operator().command("register-candidate/127.0.0.1/" + replica2.port() + "/must_not");
+        user.runMenuCommand(originalPrimary.key(), "regroup");
+        assertThat(replica2.replication().source()).contains(replica1.key());
 
-        user.choose(second.key(), "make-co-primary");
-        user.confirm(second.key());
-        assertThat(first.replication().source()).contains(second.key());
+        user.chooseMenuCommand(replica1.key(), "make-co-primary");
+        user.confirm(replica1.key());
+        assertThat(originalPrimary.replication().source()).contains(replica1.key());
         user.eventually(() -> assertThat(browser.texts(".canvas .edge.runs")).hasSize(3));
         user.seesNo(".mark.warning");
-        user.inspect("co-primary");
+        user.assertAccessible("co-primary");
 
-        user.choose(third.key(), "reset-replica");
-        user.confirm(third.key());
-        assertThat(third.replication().source()).isEmpty();
+        user.chooseMenuCommand(replica2.key(), "reset-replica");
+        user.confirm(replica2.key());
+        assertThat(replica2.replication().source()).isEmpty();
         browser.press("?");
         user.sees("dialog[open] .facts");
-        user.inspect("help");
+        user.assertAccessible("help");
     }
 
     @Test
     void clonesOneFormerPrimaryAndReleasesAnother() {
-        kill(first);
-        SandboxServer promoted = second.isSeenReadOnly() ? third : second;
+        kill(originalPrimary);
+        SandboxServer promoted = replica1.isSeenReadOnly() ? replica2 : replica1;
         inspectHistory();
-        first.start();
+        originalPrimary.start();
         open("cluster/shop");
-        user.sees(card(first.key()), "read-only");
-        user.choose(first.key(), "rejoin-clone");
+        user.sees(cardSelector(originalPrimary.key()), "read-only");
+        user.chooseMenuCommand(originalPrimary.key(), "rejoin-clone");
         user.submit();
-        user.fill("confirmation", first.key().toString());
-        user.inspect("clone");
+        user.fill("confirmation", originalPrimary.key().toString());
+        user.assertAccessible("clone");
         user.submit();
         // Without a supervisor, mysqld exits after a clone.
-        user.eventually(() -> assertThat(first.isRunning()).isFalse());
-        first.start();
+        user.eventually(() -> assertThat(originalPrimary.isRunning()).isFalse());
+        originalPrimary.start();
         user.awaitPhase("done");
         user.closeDialog();
-        assertThat(first.replication().source()).contains(promoted.key());
+        assertThat(originalPrimary.replication().source()).contains(promoted.key());
         user.sees(".verdict.ok");
 
-        node.operator().acknowledgeAll();
+        node.operator().acknowledgeAllRecoveries();
         kill(promoted);
-        user.choose(promoted.key(), "release-fence");
+        user.chooseMenuCommand(promoted.key(), "release-fence");
         user.fill("confirmation", promoted.key().toString());
         user.save();
         assertThat(node.operator().read("v2/fences").path("items")).isEmpty();
         assertThat(node.operator().read("v2/clusters/" + promoted.key()).findValuesAsText("health"))
                 .containsExactly("degraded");
-        user.seesNo(card(promoted.key()));
+        user.seesNo(cardSelector(promoted.key()));
     }
 
     private void kill(SandboxServer primary) {
         user.sees(".readiness[data-state=ready]");
         primary.kill();
-        user.sees(card(primary.key()) + ".former");
+        user.sees(cardSelector(primary.key()) + ".former");
         user.sees(".verdict.warning");
     }
 
     private void inspectHistory() {
-        node.operator().command("submit-pool-instances/readers?instances=" + second.key() + "," + third.key());
+        node.operator().command("submit-pool-instances/readers?instances=" + replica1.key() + "," + replica2.key());
         open("cluster/shop/recoveries");
-        user.sees("table[aria-label=recoveries]", first.key().toString());
+        user.sees("table[aria-label=recoveries]", originalPrimary.key().toString());
         assertThat(browser.text("tbody td"))
                 .isEqualTo(Long.toString(node.readModel()
                         .state()
@@ -146,18 +147,20 @@ class TopologyActionsIT {
                         .recoveries()
                         .get(0)
                         .id()));
-        user.inspect("cluster-recoveries");
+        user.assertAccessible("cluster-recoveries");
         open("cluster/shop/pools");
         user.sees("table[aria-label=pools]", "readers");
-        user.inspect("cluster-pools");
+        user.assertAccessible("cluster-pools");
         open("detections");
         user.click("table[aria-label=detections] a");
         user.sees(".facts", "dead_primary");
-        assertThat(browser.text(".bullets")).contains(first.key().toString()).doesNotContainPattern("\\dZ");
-        user.inspect("detection");
+        assertThat(browser.text(".bullets"))
+                .contains(originalPrimary.key().toString())
+                .doesNotContainPattern("\\dZ");
+        user.assertAccessible("detection");
     }
 
     private void open(String route) {
-        browser.go(node.operator().uri() + "/#/" + route);
+        browser.navigateTo(node.operator().uri() + "/#/" + route);
     }
 }

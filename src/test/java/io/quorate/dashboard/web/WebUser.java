@@ -19,9 +19,9 @@ import org.openqa.selenium.JavascriptException;
 public record WebUser(Browser browser) {
 
     /** A directory for screenshots of each inspected page; none are taken by default. */
-    private static final String SCREENSHOTS = System.getProperty("quorate.screenshots", "");
+    private static final String SCREENSHOT_FOLDER = System.getProperty("quorate.screenshots", "");
 
-    private static final String VIOLATIONS = """
+    private static final String AXE_VIOLATIONS_SCRIPT = """
             axe.run({resultTypes: ['violations']}).then(result => result.violations
                 .filter(v => ['serious', 'critical'].includes(v.impact))
                 .map(v => `${v.id}: ${v.nodes[0].html} ${v.nodes[0].failureSummary}`).join('; '))""";
@@ -37,12 +37,12 @@ public record WebUser(Browser browser) {
     public void sees(String selector, String... texts) {
         try {
             eventually(() -> {
-                var found = browser.texts(selector);
-                assertThat(found)
+                var elementTexts = browser.texts(selector);
+                assertThat(elementTexts)
                         .as(() -> selector + " in: " + browser.text("body"))
                         .isNotEmpty();
                 for (String text : texts) {
-                    assertThat(String.join("\n", found)).contains(text);
+                    assertThat(String.join("\n", elementTexts)).contains(text);
                 }
             });
         } catch (ConditionTimeoutException e) {
@@ -90,13 +90,13 @@ public record WebUser(Browser browser) {
         seesNo("dialog[open]");
     }
 
-    public void choose(Object server, String command) {
-        click(card(server) + " [data-menu]");
+    public void chooseMenuCommand(Object server, String command) {
+        click(cardSelector(server) + " [data-menu]");
         click("dialog [data-command=" + command + "]");
     }
 
-    void run(Object server, String command) {
-        choose(server, command);
+    void runMenuCommand(Object server, String command) {
+        chooseMenuCommand(server, command);
         runPlan();
         closeDialog();
     }
@@ -108,7 +108,7 @@ public record WebUser(Browser browser) {
         closeDialog();
     }
 
-    static String card(Object server) {
+    static String cardSelector(Object server) {
         return ".card[data-key='" + server + "']";
     }
 
@@ -118,45 +118,48 @@ public record WebUser(Browser browser) {
     }
 
     private void awaitAnimations() {
-        browser.resolved(
+        browser.evaluateAsync(
                 "new Promise(requestAnimationFrame).then(() => Promise.allSettled(document.getAnimations().map(a => a.finished)))");
     }
 
     /** Asserts that axe-core finds nothing serious and that nothing overflows, in both themes and widths. */
-    public void inspect(String name) {
+    public void assertAccessible(String name) {
         seesNo(".loading");
         try (InputStream axe = Objects.requireNonNull(WebUser.class.getResourceAsStream("/axe.min.js"))) {
-            if (browser.value("typeof axe").equals("undefined")) {
+            if (browser.evaluate("typeof axe").equals("undefined")) {
                 browser.run(new String(axe.readAllBytes(), StandardCharsets.UTF_8));
             }
-            inspect(name + "-narrow", "dark", 390);
-            if (!SCREENSHOTS.isEmpty()) {
+            assertAccessible(name + "-narrow", "dark", 390);
+            if (!SCREENSHOT_FOLDER.isEmpty()) {
                 browser.resize(1440, 900);
                 save(name + "-dark");
             }
-            inspect(name + "-light", "light", 1440);
+            assertAccessible(name + "-light", "light", 1440);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private void inspect(String name, String scheme, int width) throws IOException {
+    private void assertAccessible(String name, String scheme, int width) throws IOException {
         browser.resize(width, 900);
-        browser.preferColors(scheme);
+        browser.emulateColorScheme(scheme);
         save(name);
         // A live update can redraw the page during a check.
-        eventually(() -> assertThat(browser.resolved(VIOLATIONS)).as(name).isEmpty());
+        eventually(() -> assertThat(browser.evaluateAsync(AXE_VIOLATIONS_SCRIPT))
+                .as(name)
+                .isEmpty());
         assertThat(
-                        browser.value(
+                        browser.evaluate(
                                 "[...document.querySelectorAll('html, main, .dialog-body')].filter(e => e.scrollWidth > e.clientWidth)"))
                 .as("horizontal overflow of " + name)
                 .isEmpty();
     }
 
     private void save(String name) throws IOException {
-        if (!SCREENSHOTS.isEmpty()) {
+        if (!SCREENSHOT_FOLDER.isEmpty()) {
             awaitAnimations();
-            Files.write(Files.createDirectories(Path.of(SCREENSHOTS)).resolve(name + ".png"), browser.screenshot());
+            Files.write(
+                    Files.createDirectories(Path.of(SCREENSHOT_FOLDER)).resolve(name + ".png"), browser.screenshot());
         }
     }
 }

@@ -23,8 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class AccessTokensTest {
 
-    private static final String CHANGE = "/api/tag/db1/3306?tag=x";
-    private static final Authentication TOKEN =
+    private static final String WRITE_PATH = "/api/tag/db1/3306?tag=x";
+    private static final Authentication TOKEN_AUTHENTICATION =
             new Authentication(Authentication.Method.of("Token"), false, "dba", "secret", "", List.of(), List.of());
 
     @SuppressWarnings("NullAway.Init") // set before each test
@@ -32,7 +32,7 @@ class AccessTokensTest {
 
     @BeforeEach
     void start() {
-        node = TestNode.audited(HttpSettings.onLoopback(0).with(TOKEN));
+        node = TestNode.audited(HttpSettings.onLoopback(0).with(TOKEN_AUTHENTICATION));
     }
 
     @AfterEach
@@ -43,8 +43,8 @@ class AccessTokensTest {
     private static final HttpHeader REQUEST_ID = RawHeader.create("X-Request-Id", "k1");
 
     private static HttpRequest asOperator(String path) {
-        String pair = Base64.getEncoder().encodeToString("dba:secret".getBytes(StandardCharsets.UTF_8));
-        return HttpRequest.GET(path).addHeader(RawHeader.create("Authorization", "Basic " + pair));
+        String credentials = Base64.getEncoder().encodeToString("dba:secret".getBytes(StandardCharsets.UTF_8));
+        return HttpRequest.GET(path).addHeader(RawHeader.create("Authorization", "Basic " + credentials));
     }
 
     private String generateToken(String query) {
@@ -54,22 +54,22 @@ class AccessTokensTest {
     }
 
     private HttpResponse exchangeToken(String publicToken) {
-        return node.raw(HttpRequest.GET("/web/access-token?publicToken=" + publicToken));
+        return node.sendRaw(HttpRequest.GET("/web/access-token?publicToken=" + publicToken));
     }
 
     private static String cookie(HttpResponse response) {
         return response.getHeader("Set-Cookie").map(HttpHeader::value).orElse("");
     }
 
-    private int change(String cookies) {
-        return node.send(HttpRequest.GET(CHANGE).addHeader(RawHeader.create("Cookie", cookies)))
+    private int writeStatusWithCookies(String cookies) {
+        return node.send(HttpRequest.GET(WRITE_PATH).addHeader(RawHeader.create("Cookie", cookies)))
                 .status();
     }
 
     @Test
     void allowsReadsButNoWritesWithoutACookie() {
         assertThat(node.get("/api/clusters").status()).isEqualTo(200);
-        assertThat(node.get(CHANGE).json().get("Message").asText()).isEqualTo("Unauthorized");
+        assertThat(node.get(WRITE_PATH).json().get("Message").asText()).isEqualTo("Unauthorized");
         assertThat(node.get("/api/generate-access-token/ann").status()).isEqualTo(500);
     }
 
@@ -77,23 +77,25 @@ class AccessTokensTest {
     void tokenIsExchangedOnceForACookieWithWriteAccess() {
         String token = generateToken("");
         assertThat(token).matches("[0-9a-f]{64}");
-        HttpResponse opened = exchangeToken(token);
-        assertThat(opened.status().intValue()).isEqualTo(302);
-        assertThat(opened.getHeader("Location").map(HttpHeader::value)).contains("/");
-        assertThat(cookie(opened))
+        HttpResponse exchangeResponse = exchangeToken(token);
+        assertThat(exchangeResponse.status().intValue()).isEqualTo(302);
+        assertThat(exchangeResponse.getHeader("Location").map(HttpHeader::value))
+                .contains("/");
+        assertThat(cookie(exchangeResponse))
                 .matches("access-token=" + token + ":[0-9a-f]{64}; Path=/; HttpOnly; SameSite=Strict");
-        String value = cookie(opened).substring(0, cookie(opened).indexOf(';'));
-        assertThat(change(value)).isEqualTo(200);
-        assertThat(change("theme=dark; " + value)).isEqualTo(200);
+        String value =
+                cookie(exchangeResponse).substring(0, cookie(exchangeResponse).indexOf(';'));
+        assertThat(writeStatusWithCookies(value)).isEqualTo(200);
+        assertThat(writeStatusWithCookies("theme=dark; " + value)).isEqualTo(200);
         assertThat(node.send(asOperator("/api/audit"))
                         .json()
                         .get(0)
                         .get("Message")
                         .asText())
                 .endsWith("[by ann]");
-        HttpResponse again = exchangeToken(token);
-        assertThat(again.status().intValue()).isEqualTo(200);
-        assertThat(cookie(again)).isEmpty();
+        HttpResponse secondExchange = exchangeToken(token);
+        assertThat(secondExchange.status().intValue()).isEqualTo(200);
+        assertThat(cookie(secondExchange)).isEmpty();
     }
 
     /** The client never received the first token, so the retry must return a new, usable one. */
@@ -113,7 +115,7 @@ class AccessTokensTest {
     }
 
     @Test
-    void aReentrantTokenGivesAnyNumberOfCookies() {
+    void reentrantTokenCanBeExchangedMoreThanOnce() {
         String token = generateToken("?reentrant=true");
         assertThat(cookie(exchangeToken(token))).isNotEmpty();
         assertThat(cookie(exchangeToken(token))).isNotEmpty();
@@ -143,7 +145,7 @@ class AccessTokensTest {
                 "access-token=\"x:y\""
             })
     void malformedCookieIsUnauthorized(String cookies) {
-        assertThat(node.send(HttpRequest.GET(CHANGE).addHeader(RawHeader.create("Cookie", cookies)))
+        assertThat(node.send(HttpRequest.GET(WRITE_PATH).addHeader(RawHeader.create("Cookie", cookies)))
                         .body())
                 .isEqualTo("{\"Code\":\"ERROR\",\"Message\":\"Unauthorized\",\"Details\":null}");
     }
@@ -152,9 +154,9 @@ class AccessTokensTest {
     void oauthMethodRefusesWrites() {
         Authentication oauth =
                 new Authentication(Authentication.Method.of("oauth"), false, "dba", "secret", "", List.of(), List.of());
-        try (TestNode other = new TestNode(HttpSettings.onLoopback(0).with(oauth))) {
-            assertThat(other.send(asOperator(CHANGE)).status()).isEqualTo(500);
-            assertThat(other.get("/api/clusters").status()).isEqualTo(200);
+        try (TestNode oauthNode = new TestNode(HttpSettings.onLoopback(0).with(oauth))) {
+            assertThat(oauthNode.send(asOperator(WRITE_PATH)).status()).isEqualTo(500);
+            assertThat(oauthNode.get("/api/clusters").status()).isEqualTo(200);
         }
     }
 }

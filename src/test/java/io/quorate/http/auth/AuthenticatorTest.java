@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 public class AuthenticatorTest {
 
-    private static final HttpRequest PLAIN = HttpRequest.GET("/api/clusters");
+    private static final HttpRequest ANONYMOUS_REQUEST = HttpRequest.GET("/api/clusters");
 
     @TempDir
     Path etc;
@@ -57,32 +57,34 @@ public class AuthenticatorTest {
     }
 
     private static HttpRequest withBasicAuth(String user, String password) {
-        String pair = Base64.getEncoder().encodeToString((user + ":" + password).getBytes(StandardCharsets.UTF_8));
-        return PLAIN.addHeader(RawHeader.create("Authorization", "Basic " + pair));
+        String credentials =
+                Base64.getEncoder().encodeToString((user + ":" + password).getBytes(StandardCharsets.UTF_8));
+        return ANONYMOUS_REQUEST.addHeader(RawHeader.create("Authorization", "Basic " + credentials));
     }
 
-    private static HttpRequest forwarded(String user) {
-        return PLAIN.addHeader(RawHeader.create("X-Forwarded-User", user));
+    private static HttpRequest withForwardedUser(String user) {
+        return ANONYMOUS_REQUEST.addHeader(RawHeader.create("X-Forwarded-User", user));
     }
 
     @Test
     void allowsWritesWhenAuthenticationIsOff() {
-        assertThat(authenticator(Authentication.Method.NONE).caller(PLAIN)).contains(new Caller("", true));
+        assertThat(authenticator(Authentication.Method.NONE).caller(ANONYMOUS_REQUEST))
+                .contains(new Caller("", true));
     }
 
     @Test
-    void basicRequiresThePasswordEvenForReads() {
+    void basicMethodRequiresThePasswordEvenForReads() {
         Authenticator authenticator = authenticator(Authentication.Method.BASIC);
-        assertThat(authenticator.caller(PLAIN)).isEmpty();
+        assertThat(authenticator.caller(ANONYMOUS_REQUEST)).isEmpty();
         assertThat(authenticator.caller(withBasicAuth("dba", "wrong"))).isEmpty();
         assertThat(authenticator.caller(withBasicAuth("readonly", "x"))).isEmpty();
-        assertThat(authenticator.caller(PLAIN.addHeader(RawHeader.create("Authorization", "Basic ???"))))
+        assertThat(authenticator.caller(ANONYMOUS_REQUEST.addHeader(RawHeader.create("Authorization", "Basic ???"))))
                 .isEmpty();
         assertThat(authenticator.caller(withBasicAuth("dba", "se:cret"))).contains(new Caller("dba", true));
     }
 
     @Test
-    void multiAcceptsTheReadonlyUserWithAnyPassword() {
+    void multiMethodAcceptsTheReadonlyUserWithAnyPassword() {
         Authenticator authenticator = authenticator(Authentication.Method.MULTI);
         assertThat(authenticator.caller(withBasicAuth("readonly", "anything"))).contains(new Caller("readonly", false));
         assertThat(authenticator.caller(withBasicAuth("dba", "se:cret"))).contains(new Caller("dba", true));
@@ -90,26 +92,26 @@ public class AuthenticatorTest {
     }
 
     @Test
-    void proxyTakesTheUserFromACaseInsensitiveHeader() {
+    void proxyMethodTakesTheUserFromACaseInsensitiveHeader() {
         Authenticator authenticator =
                 authenticator(Authentication.Method.PROXY, false, List.of("ann"), List.of("ops", "dba"));
-        assertThat(authenticator.caller(forwarded("ann"))).contains(new Caller("ann", true));
-        assertThat(authenticator.caller(forwarded("bob"))).contains(new Caller("bob", true));
-        assertThat(authenticator.caller(forwarded("dora"))).contains(new Caller("dora", false));
-        assertThat(authenticator.caller(PLAIN)).contains(new Caller("", false));
+        assertThat(authenticator.caller(withForwardedUser("ann"))).contains(new Caller("ann", true));
+        assertThat(authenticator.caller(withForwardedUser("bob"))).contains(new Caller("bob", true));
+        assertThat(authenticator.caller(withForwardedUser("dora"))).contains(new Caller("dora", false));
+        assertThat(authenticator.caller(ANONYMOUS_REQUEST)).contains(new Caller("", false));
     }
 
     @Test
-    void proxyChecksTheUsersPrimaryGroup() {
+    void proxyMethodChecksTheUsersPrimaryGroup() {
         Authenticator authenticator = authenticator(Authentication.Method.PROXY, false, List.of(), List.of("dba"));
-        assertThat(authenticator.caller(forwarded("ann"))).contains(new Caller("ann", true));
-        assertThat(authenticator.caller(forwarded("bob"))).contains(new Caller("bob", false));
+        assertThat(authenticator.caller(withForwardedUser("ann"))).contains(new Caller("ann", true));
+        assertThat(authenticator.caller(withForwardedUser("bob"))).contains(new Caller("bob", false));
     }
 
     @Test
-    void proxyAllowsAllWritesWithAWildcardUser() {
+    void proxyMethodAllowsAllWritesWithAWildcardUser() {
         Authenticator authenticator = authenticator(Authentication.Method.PROXY, false, List.of("*"), List.of());
-        assertThat(authenticator.caller(PLAIN)).contains(new Caller("", true));
+        assertThat(authenticator.caller(ANONYMOUS_REQUEST)).contains(new Caller("", true));
     }
 
     @Test
@@ -122,13 +124,14 @@ public class AuthenticatorTest {
     }
 
     @Test
-    void basicAndMultiProtectEveryPath() {
+    void basicAndMultiMethodsProtectEveryPath() {
         for (Authentication.Method method : List.of(Authentication.Method.BASIC, Authentication.Method.MULTI)) {
-            Authentication both = new Authentication(method, false, "dba", "secret", "", List.of(), List.of());
-            try (TestNode node = new TestNode(HttpSettings.onLoopback(0).with(both))) {
+            Authentication authentication =
+                    new Authentication(method, false, "dba", "secret", "", List.of(), List.of());
+            try (TestNode node = new TestNode(HttpSettings.onLoopback(0).with(authentication))) {
                 for (String path : List.of(
                         "/", "/web/css/base.css", "/debug/vars", "/hraftd/key/x", "/api/lb-check", "/nothing")) {
-                    HttpResponse response = node.raw(HttpRequest.GET(path));
+                    HttpResponse response = node.sendRaw(HttpRequest.GET(path));
                     assertThat(response.status().intValue())
                             .as("%s %s", method, path)
                             .isEqualTo(401);
@@ -143,13 +146,14 @@ public class AuthenticatorTest {
     }
 
     @Test
-    void multiRefusesWritesByTheReadonlyUser() {
+    void multiMethodRefusesWritesByTheReadonlyUser() {
         Authentication multi =
                 new Authentication(Authentication.Method.MULTI, false, "dba", "secret", "", List.of(), List.of());
         try (TestNode node = new TestNode(HttpSettings.onLoopback(0).with(multi))) {
-            HttpRequest reader = withBasicAuth("readonly", "anything");
-            assertThat(node.send(reader).status()).isEqualTo(200);
-            assertThat(node.send(reader.withUri("/api/tag/db1/3306?tag=x")).body())
+            HttpRequest readerRequest = withBasicAuth("readonly", "anything");
+            assertThat(node.send(readerRequest).status()).isEqualTo(200);
+            assertThat(node.send(readerRequest.withUri("/api/tag/db1/3306?tag=x"))
+                            .body())
                     .isEqualTo("{\"Code\":\"ERROR\",\"Message\":\"Unauthorized\",\"Details\":null}");
             assertThat(node.send(withBasicAuth("dba", "secret").withUri("/api/tag/db1/3306?tag=x"))
                             .status())
@@ -164,19 +168,20 @@ public class AuthenticatorTest {
                 new Authentication(Authentication.Method.MULTI, false, "dba", "secret", "", List.of(), List.of());
         try (TestNode node = new TestNode(HttpSettings.onLoopback(0).with(multi))) {
             for (String resource : List.of("own-transactions", "last-executed-event", "log-event?text=x")) {
-                HttpRequest reader =
+                HttpRequest readerRequest =
                         withBasicAuth("readonly", "anything").withUri("/api/v2/instances/db1:3306/" + resource);
-                assertThat(node.send(reader).status()).as(resource).isEqualTo(403);
+                assertThat(node.send(readerRequest).status()).as(resource).isEqualTo(403);
             }
-            HttpRequest writer = withBasicAuth("dba", "secret").withUri("/api/v2/instances/db1:3306/own-transactions");
-            assertThat(node.send(writer).status()).isEqualTo(200);
+            HttpRequest writerRequest =
+                    withBasicAuth("dba", "secret").withUri("/api/v2/instances/db1:3306/own-transactions");
+            assertThat(node.send(writerRequest).status()).isEqualTo(200);
         }
     }
 
     @Test
-    void readOnlyModeAppliesToProxyTokenAndMulti() {
+    void readOnlyModeAppliesToTheProxyTokenAndMultiMethods() {
         assertThat(authenticator(Authentication.Method.PROXY, true, List.of("*"), List.of())
-                        .caller(forwarded("ann")))
+                        .caller(withForwardedUser("ann")))
                 .contains(new Caller("", false));
         assertThat(authenticator(Authentication.Method.TOKEN, true, List.of(), List.of())
                         .caller(withBasicAuth("dba", "se:cret")))
@@ -193,7 +198,7 @@ public class AuthenticatorTest {
         assertThat(Authentication.Method.of("MULTI")).isEqualTo(Authentication.Method.MULTI);
     }
 
-    public static HttpSettings readOnly() {
+    public static HttpSettings readOnlySettings() {
         return HttpSettings.onLoopback(0)
                 .with(new Authentication(Authentication.Method.NONE, true, "", "", "", List.of(), List.of()));
     }

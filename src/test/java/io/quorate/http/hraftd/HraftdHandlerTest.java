@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 
 class HraftdHandlerTest {
 
-    private final FakeNodeCluster group = FakeNodeCluster.ofThree().ledBy("n1");
-    private final TestNode node = new TestNode(group);
+    private final FakeNodeCluster raftCluster = FakeNodeCluster.ofThree().ledBy("n1");
+    private final TestNode node = new TestNode(raftCluster);
 
     @AfterEach
     void stop() {
@@ -42,17 +42,17 @@ class HraftdHandlerTest {
     }
 
     @Test
-    void setsGetsAndDeletesAsInTheReadmeOfHraftd() {
-        TestNode.Response set = post("/hraftd/key", "{\"foo\":\"bar\"}");
-        assertThat(set.status()).isEqualTo(200);
-        assertThat(set.body()).isEmpty();
-        TestNode.Response got = node.get("/hraftd/key/foo");
-        assertThat(got.body()).isEqualTo("{\"foo\":\"bar\"}");
-        assertThat(got.contentType()).isEqualToIgnoringCase("application/json; charset=utf-8");
+    void setsGetsAndDeletesKeysAsHraftdsReadmeDescribes() {
+        TestNode.Response setResponse = post("/hraftd/key", "{\"foo\":\"bar\"}");
+        assertThat(setResponse.status()).isEqualTo(200);
+        assertThat(setResponse.body()).isEmpty();
+        TestNode.Response getResponse = node.get("/hraftd/key/foo");
+        assertThat(getResponse.body()).isEqualTo("{\"foo\":\"bar\"}");
+        assertThat(getResponse.contentType()).isEqualToIgnoringCase("application/json; charset=utf-8");
         assertThat(delete("/hraftd/key/foo").body()).isEmpty();
-        TestNode.Response gone = node.get("/hraftd/key/foo");
-        assertThat(gone.status()).isEqualTo(404);
-        assertThat(gone.body()).isEmpty();
+        TestNode.Response responseAfterDelete = node.get("/hraftd/key/foo");
+        assertThat(responseAfterDelete.status()).isEqualTo(404);
+        assertThat(responseAfterDelete.body()).isEmpty();
         assertThat(delete("/hraftd/key/foo").status()).isEqualTo(200);
     }
 
@@ -86,9 +86,9 @@ class HraftdHandlerTest {
             {"", "\"\""},
             {"<b>", "\"\\u003cb\\u003e\""}
         };
-        for (String[] pair : cases) {
-            post("/hraftd/key", "{\"k\":\"" + pair[0] + "\"}");
-            assertThat(node.get("/hraftd/key/k").body()).isEqualTo("{\"k\":" + pair[1] + "}");
+        for (String[] inputAndExpected : cases) {
+            post("/hraftd/key", "{\"k\":\"" + inputAndExpected[0] + "\"}");
+            assertThat(node.get("/hraftd/key/k").body()).isEqualTo("{\"k\":" + inputAndExpected[1] + "}");
         }
     }
 
@@ -121,8 +121,10 @@ class HraftdHandlerTest {
                         .get("msg")
                         .asText())
                 .isEqualTo("the value of key 'k' is longer than 524288 bytes");
-        String half = "\":\"" + "\u20ac".repeat(174_000) + "\"";
-        assertThat(post("/hraftd/key", "{\"a" + half + ",\"b" + half + ",\"c" + half + "}")
+        String largeValueSuffix = "\":\"" + "\u20ac".repeat(174_000) + "\"";
+        assertThat(post(
+                                "/hraftd/key",
+                                "{\"a" + largeValueSuffix + ",\"b" + largeValueSuffix + ",\"c" + largeValueSuffix + "}")
                         .json()
                         .get("msg")
                         .asText())
@@ -134,13 +136,13 @@ class HraftdHandlerTest {
     }
 
     @Test
-    void comparesAndSets() {
+    void conditionalWritesApplyOnlyIfTheConditionHolds() {
         assertThat(post("/hraftd/key?ifAbsent=true", "{\"k\":\"1\"}").status()).isEqualTo(200);
         TestNode.Response conflict = post("/hraftd/key?ifAbsent=true", "{\"k\":\"2\"}");
         assertThat(conflict.status()).isEqualTo(409);
         assertThat(conflict.body())
                 .isEqualTo("{\"ok\":false,\"msg\":\"key 'k' has version 1, expected it to be absent\"}");
-        HttpResponse read = node.raw(HttpRequest.GET("/hraftd/key/k"));
+        HttpResponse read = node.sendRaw(HttpRequest.GET("/hraftd/key/k"));
         assertThat(read.getHeader("X-Quorate-Version").orElseThrow().value()).isEqualTo("1");
         assertThat(post("/hraftd/key?ifVersion=1", "{\"k\":\"2\"}").status()).isEqualTo(200);
         assertThat(post("/hraftd/key?ifVersion=1", "{\"k\":\"3\"}").status()).isEqualTo(409);
@@ -161,7 +163,10 @@ class HraftdHandlerTest {
                 .addHeader(RawHeader.create("X-Request-Id", "w1"));
         node.send(write);
         post("/hraftd/key", "{\"k\":\"2\"}");
-        assertThat(node.raw(write).getHeader("X-Quorate-Version").orElseThrow().value())
+        assertThat(node.sendRaw(write)
+                        .getHeader("X-Quorate-Version")
+                        .orElseThrow()
+                        .value())
                 .as("the retry returns the version of the first write")
                 .isEqualTo("1");
         assertThat(node.get("/hraftd/key/k").body()).isEqualTo("{\"k\":2}");
@@ -169,7 +174,7 @@ class HraftdHandlerTest {
 
     @Test
     void followerProposesWritesThroughItsOwnLog() {
-        group.ledBy("n2");
+        raftCluster.ledBy("n2");
         node.log.setLeadership(new Leadership(false, 7, Optional.of("n2")));
         assertThat(post("/hraftd/key", "{\"k\":\"1\"}").status()).isEqualTo(200);
         assertThat(node.get("/hraftd/key/k").body()).isEqualTo("{\"k\":1}");
@@ -179,9 +184,9 @@ class HraftdHandlerTest {
     void withoutQuorumRefusesWritesButServesStaleReads() {
         post("/hraftd/key", "{\"k\":\"1\"}");
         node.log.loseQuorum();
-        group.withoutLeader();
-        group.failWith(new LogUnavailable("no leader is known"));
-        HttpResponse refused = node.raw(HttpRequest.POST("/hraftd/key").withEntity("{\"k\":\"2\"}"));
+        raftCluster.withoutLeader();
+        raftCluster.failWith(new LogUnavailable("no leader is known"));
+        HttpResponse refused = node.sendRaw(HttpRequest.POST("/hraftd/key").withEntity("{\"k\":\"2\"}"));
         assertThat(refused.status().intValue()).isEqualTo(503);
         assertThat(refused.getHeader("Retry-After")).isPresent();
         assertThat(node.get("/hraftd/key/k").body()).isEqualTo("{\"k\":1}");
@@ -192,11 +197,11 @@ class HraftdHandlerTest {
     @Test
     void unknownOutcomeReturns500WithTheRequestId() {
         node.log.makeOutcomesUnknown();
-        HttpResponse seen = node.raw(HttpRequest.POST("/hraftd/key")
+        HttpResponse response = node.sendRaw(HttpRequest.POST("/hraftd/key")
                 .withEntity("{\"k\":\"1\"}")
                 .addHeader(RawHeader.create("X-Request-Id", "w1")));
-        assertThat(seen.status().intValue()).isEqualTo(500);
-        assertThat(seen.getHeader("X-Request-Id").orElseThrow().value()).isEqualTo("w1");
+        assertThat(response.status().intValue()).isEqualTo(500);
+        assertThat(response.getHeader("X-Request-Id").orElseThrow().value()).isEqualTo("w1");
     }
 
     @Test
@@ -204,9 +209,9 @@ class HraftdHandlerTest {
         post("/hraftd/key", "{\"k\":\"1\"}");
         assertThat(node.get("/hraftd/key/k?consistency=stale").body()).isEqualTo("{\"k\":1}");
         assertThat(node.get("/hraftd/key/k?consistency=leader").body()).isEqualTo("{\"k\":1}");
-        assertThat(group.calls).isEmpty();
+        assertThat(raftCluster.calls).isEmpty();
         assertThat(node.get("/hraftd/key/k?consistency=linearizable").body()).isEqualTo("{\"k\":1}");
-        assertThat(group.calls).containsExactly("barrier");
+        assertThat(raftCluster.calls).containsExactly("barrier");
         assertThat(node.get("/hraftd/key/k?consistency=maybe").json().get("msg").asText())
                 .isEqualTo("consistency 'maybe' is unknown; expected stale, leader or linearizable");
     }
@@ -253,7 +258,7 @@ class HraftdHandlerTest {
                 .withEntity("{\"addr\":\":12001\",\"id\":\":11001,:12001\"}")
                 .addAttribute(AttributeKeys.remoteAddress, RemoteAddress.create(InetAddress.getByName("10.0.0.9")));
         assertThat(node.send(join).body()).isEqualTo("{\"ok\":true,\"msg\":\"OK\"}");
-        assertThat(group.calls)
+        assertThat(raftCluster.calls)
                 .containsExactly("add 10.0.0.9:11001,10.0.0.9:12001 at 10.0.0.9:12001 {httpUri=http://10.0.0.9:11001}");
         assertThat(node.get("/hraftd/key/raft/cluster")
                         .json()
@@ -264,11 +269,11 @@ class HraftdHandlerTest {
 
     @Test
     void repeatedJoinChangesNothingUnlessTheIdChanged() {
-        String same = "{\"addr\":\"10.0.0.2:10008\",\"id\":\"10.0.0.2:3000,10.0.0.2:10008\"}";
-        assertThat(post("/hraftd/raft/join", same).body()).isEqualTo("{\"ok\":true,\"msg\":\"OK\"}");
-        assertThat(group.calls).isEmpty();
-        post("/hraftd/raft/join", same.replace(":3000", ":4000"));
-        assertThat(group.calls)
+        String existingMemberBody = "{\"addr\":\"10.0.0.2:10008\",\"id\":\"10.0.0.2:3000,10.0.0.2:10008\"}";
+        assertThat(post("/hraftd/raft/join", existingMemberBody).body()).isEqualTo("{\"ok\":true,\"msg\":\"OK\"}");
+        assertThat(raftCluster.calls).isEmpty();
+        post("/hraftd/raft/join", existingMemberBody.replace(":3000", ":4000"));
+        assertThat(raftCluster.calls)
                 .containsExactly(
                         "remove n2",
                         "add 10.0.0.2:4000,10.0.0.2:10008 at 10.0.0.2:10008 {httpUri=http://10.0.0.2:4000}");
@@ -279,11 +284,11 @@ class HraftdHandlerTest {
         assertThat(delete("/hraftd/raft/remove", "{\"id\":\"10.0.0.3:3000,10.0.0.3:10008\"}")
                         .body())
                 .isEqualTo("{\"ok\":true,\"msg\":\"OK\"}");
-        assertThat(group.calls).containsExactly("remove n3");
+        assertThat(raftCluster.calls).containsExactly("remove n3");
         assertThat(delete("/hraftd/raft/remove", "{\"id\":\"nobody\"}").body())
                 .isEqualTo("{\"ok\":true,\"msg\":\"OK\"}");
         assertThat(delete("/hraftd/raft/remove", "{}").body()).isEqualTo("{\"ok\":false,\"msg\":\"ID not found\"}");
-        group.failWith(new LogUnavailable("no leader is known"));
+        raftCluster.failWith(new LogUnavailable("no leader is known"));
         assertThat(delete("/hraftd/raft/remove", "{\"id\":\"n3\"}").body())
                 .isEqualTo("{\"ok\":false,\"msg\":\"no leader is known\"}");
     }

@@ -10,13 +10,13 @@ import org.junit.jupiter.api.Test;
 class KeyAuditTest {
 
     @Test
-    void aBusyCallerIsSummarisedButCannotHideAWriteToAPublishedKey() {
+    void summarizesFrequentWritesButAlwaysRecordsWritesToPublishedKeys() {
         List<String> records = new ArrayList<>();
-        List<Runnable> windowEnds = new ArrayList<>();
+        List<Runnable> windowEndTasks = new ArrayList<>();
         KeyAudit audit = new KeyAudit(
                 (type, key, by, message) -> records.add(type + " " + by + " " + message),
                 "mysql/master/",
-                windowEnds::add);
+                windowEndTasks::add);
         for (int i = 0; i < KeyAudit.RECORDS_PER_WINDOW + 500; i++) {
             audit.record("put-key", List.of("k"), "ann", "done");
         }
@@ -27,7 +27,7 @@ class KeyAuditTest {
         keys.add("mysql/master/shop");
         audit.record("put-key", keys, "ann", "done");
         audit.record("put-key", List.of("k"), "bob", "done");
-        windowEnds.forEach(Runnable::run);
+        windowEndTasks.forEach(Runnable::run);
         audit.record("delete-key", List.of("k"), "ann", "done");
 
         assertThat(records)

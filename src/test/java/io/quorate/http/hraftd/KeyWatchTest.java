@@ -56,8 +56,8 @@ class KeyWatchTest {
             put("{\"other\":\"1\"}");
             put("{\"w/b\":\"2\",\"w/c\":\"3\"}");
             node.send(HttpRequest.create("/hraftd/key/w/a").withMethod(akka.http.javadsl.model.HttpMethods.DELETE));
-            String seen = client.readUntil(text -> text.contains("event: delete"));
-            assertThat(seen)
+            String events = client.readUntil(text -> text.contains("event: delete"));
+            assertThat(events)
                     .doesNotContain("other")
                     .containsSubsequence(
                             "event: put\nid: " + (before + 1) + "\ndata: {\"key\":\"w/a\",\"value\":\"1\"",
@@ -70,23 +70,23 @@ class KeyWatchTest {
     @Test
     void reconnectingWatcherReceivesMissedEvents() {
         put("{\"r/a\":\"1\"}");
-        long seen = revision();
+        long lastSeenRevision = revision();
         put("{\"r/b\":\"2\"}");
-        try (RawClient client = watch("?prefix=r/", "Last-Event-ID: " + seen + "\r\n")) {
+        try (RawClient client = watch("?prefix=r/", "Last-Event-ID: " + lastSeenRevision + "\r\n")) {
             assertThat(client.readUntil(text -> text.contains("r/b"))).doesNotContain("r/a");
         }
-        try (RawClient client = watch("?prefix=r/&from=" + (seen - 1), "")) {
+        try (RawClient client = watch("?prefix=r/&from=" + (lastSeenRevision - 1), "")) {
             assertThat(client.readUntil(text -> text.contains("r/b"))).contains("r/a");
         }
     }
 
     @Test
     void watcherBehindTheRetainedHistoryReceivesAReset() {
-        long old = revision();
+        long oldRevision = revision();
         for (int i = 0; i < 5_000; i++) {
             node.log.propose(new PutKeyValues(new TreeMap<>(Map.of("f", Integer.toString(i)))));
         }
-        try (RawClient client = watch("?from=" + old, "")) {
+        try (RawClient client = watch("?from=" + oldRevision, "")) {
             assertThat(client.readUntil(text -> text.contains("event: reset"))).doesNotContain("event: put");
         }
     }
@@ -101,8 +101,9 @@ class KeyWatchTest {
             }
             assertThat(stalled.closesWithinBytes(50_000_000)).isTrue();
         }
-        try (RawClient again = watch("?prefix=slow&from=" + (revision() - 1), "")) {
-            assertThat(again.readUntil(text -> text.contains("\"version\""))).contains("id: " + revision());
+        try (RawClient reconnectedClient = watch("?prefix=slow&from=" + (revision() - 1), "")) {
+            assertThat(reconnectedClient.readUntil(text -> text.contains("\"version\"")))
+                    .contains("id: " + revision());
         }
     }
 }

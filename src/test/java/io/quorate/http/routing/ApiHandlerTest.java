@@ -65,16 +65,16 @@ class ApiHandlerTest {
     void acceptsOnlyGetPostAndHead(String method, int status) {
         HttpRequest request = HttpRequest.create("/api/clusters")
                 .withMethod(HttpMethods.lookup(method).orElseThrow());
-        assertThat(node.raw(request).status().intValue()).isEqualTo(status);
+        assertThat(node.sendRaw(request).status().intValue()).isEqualTo(status);
     }
 
     @Test
     void doesNotChangeAnythingOnHead() {
-        int before = node.log.proposed().size();
-        HttpResponse response =
-                node.raw(HttpRequest.create("/api/disable-global-recoveries").withMethod(HttpMethods.HEAD));
+        int proposalCountBefore = node.log.proposed().size();
+        HttpResponse response = node.sendRaw(
+                HttpRequest.create("/api/disable-global-recoveries").withMethod(HttpMethods.HEAD));
         assertThat(response.status().intValue()).isEqualTo(404);
-        assertThat(node.log.proposed()).hasSize(before);
+        assertThat(node.log.proposed()).hasSize(proposalCountBefore);
     }
 
     @ParameterizedTest
@@ -84,11 +84,11 @@ class ApiHandlerTest {
         "/api/submit-masters-to-kv-stores?x=1&dryRun=true",
     })
     void refusesDryRunWhereItIsUnsupported(String path) {
-        int before = node.log.proposed().size();
+        int proposalCountBefore = node.log.proposed().size();
         TestNode.Response response = node.get(path);
         assertThat(response.status()).isEqualTo(500);
         assertThat(response.json().path("Message").asText()).endsWith("nothing was done");
-        assertThat(node.log.proposed()).hasSize(before);
+        assertThat(node.log.proposed()).hasSize(proposalCountBefore);
     }
 
     @ParameterizedTest
@@ -125,24 +125,27 @@ class ApiHandlerTest {
     void requiresPostForChangesWhenConfigured() {
         HttpSettings settings =
                 HttpSettings.onLoopback(0).with(new HttpSettings.Transport(Optional.empty(), Optional.empty(), false));
-        try (TestNode strict = new TestNode(settings)) {
-            HttpRequest tag = HttpRequest.GET("/api/tag/db1/3306?tag=x");
-            HttpResponse refused = strict.raw(tag);
+        try (TestNode postOnlyNode = new TestNode(settings)) {
+            HttpRequest tagRequest = HttpRequest.GET("/api/tag/db1/3306?tag=x");
+            HttpResponse refused = postOnlyNode.sendRaw(tagRequest);
             assertThat(refused.status().intValue()).isEqualTo(405);
             assertThat(refused.getHeader("Allow").map(Object::toString)).contains("Allow: POST");
-            assertThat(strict.send(tag).json().get("Message").asText())
+            assertThat(postOnlyNode.send(tagRequest).json().get("Message").asText())
                     .isEqualTo("Changes require POST: HTTPMutationsByGet is off on this node");
-            assertThat(strict.log.proposed()).isEmpty();
-            assertThat(strict.send(tag.withMethod(HttpMethods.POST)).status()).isEqualTo(200);
-            assertThat(strict.get("/api/clusters").status()).isEqualTo(200);
+            assertThat(postOnlyNode.log.proposed()).isEmpty();
+            assertThat(postOnlyNode
+                            .send(tagRequest.withMethod(HttpMethods.POST))
+                            .status())
+                    .isEqualTo(200);
+            assertThat(postOnlyNode.get("/api/clusters").status()).isEqualTo(200);
         }
     }
 
     @Test
     void compressesWhenTheClientAcceptsGzip() {
         HttpRequest request = HttpRequest.GET("/api/all-instances");
-        assertThat(node.raw(request).getHeader("Content-Encoding")).isEmpty();
-        HttpResponse compressed = node.raw(request.addHeader(RawHeader.create("Accept-Encoding", "deflate, gzip")));
+        assertThat(node.sendRaw(request).getHeader("Content-Encoding")).isEmpty();
+        HttpResponse compressed = node.sendRaw(request.addHeader(RawHeader.create("Accept-Encoding", "deflate, gzip")));
         assertThat(compressed.getHeader("Content-Encoding"))
                 .map(Object::toString)
                 .contains("Content-Encoding: gzip");

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the reuse of the connections that a follower forwards requests on. */
 class LeaderConnectionsTest {
 
-    private static final String FORWARDED = "/api/clusters?consistency=leader";
+    private static final String FORWARDED_PATH = "/api/clusters?consistency=leader";
     private static final int REQUESTS = 20;
 
     @Test
@@ -32,22 +32,22 @@ class LeaderConnectionsTest {
             exchange.close();
         });
         leader.start();
-        FakeNodeCluster group = FakeNodeCluster.ofThree();
-        group.put(
+        FakeNodeCluster raftCluster = FakeNodeCluster.ofThree();
+        raftCluster.put(
                 "n2",
                 "10.0.0.2:10008",
                 "http://127.0.0.1:" + leader.getAddress().getPort(),
                 true);
-        try (TestNode follower = new TestNode(group.ledBy("n2"))) {
+        try (TestNode follower = new TestNode(raftCluster.ledBy("n2"))) {
             follower.log.setLeadership(new Leadership(false, 7, Optional.of("n2")));
-            Set<String> before = clientPorts(follower);
-            assertThat(before).hasSizeLessThan(REQUESTS);
+            Set<String> portsBeforeLeaderLoss = clientPorts(follower);
+            assertThat(portsBeforeLeaderLoss).hasSizeLessThan(REQUESTS);
 
-            group.withoutLeader();
-            assertThat(follower.get(FORWARDED).status()).isGreaterThanOrEqualTo(500);
-            group.ledBy("n2");
+            raftCluster.withoutLeader();
+            assertThat(follower.get(FORWARDED_PATH).status()).isGreaterThanOrEqualTo(500);
+            raftCluster.ledBy("n2");
 
-            assertThat(clientPorts(follower)).doesNotContainAnyElementsOf(before);
+            assertThat(clientPorts(follower)).doesNotContainAnyElementsOf(portsBeforeLeaderLoss);
         } finally {
             leader.stop(0);
         }
@@ -56,7 +56,7 @@ class LeaderConnectionsTest {
     private static Set<String> clientPorts(TestNode follower) {
         Set<String> ports = new HashSet<>();
         for (int i = 0; i < REQUESTS; i++) {
-            ports.add(follower.get(FORWARDED).body());
+            ports.add(follower.get(FORWARDED_PATH).body());
         }
         return ports;
     }

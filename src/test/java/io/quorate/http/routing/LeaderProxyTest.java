@@ -33,8 +33,8 @@ import org.junit.jupiter.api.Test;
 /** Tests forwarding from a follower to its leader over sockets. */
 class LeaderProxyTest {
 
-    private static final FakeNodeCluster LEADERS_GROUP = FakeNodeCluster.ofThree();
-    private static final FakeNodeCluster FOLLOWERS_GROUP = FakeNodeCluster.ofThree();
+    private static final FakeNodeCluster LEADER_RAFT_VIEW = FakeNodeCluster.ofThree();
+    private static final FakeNodeCluster FOLLOWER_RAFT_VIEW = FakeNodeCluster.ofThree();
     private static TestNode leader;
     private static TestNode follower;
     private static HttpServer leaderServer;
@@ -42,8 +42,8 @@ class LeaderProxyTest {
 
     @BeforeAll
     static void start() {
-        leader = new TestNode(LEADERS_GROUP);
-        follower = new TestNode(FOLLOWERS_GROUP);
+        leader = new TestNode(LEADER_RAFT_VIEW);
+        follower = new TestNode(FOLLOWER_RAFT_VIEW);
         leaderServer = TestNode.await(HttpServer.start(leader.system, HttpSettings.onLoopback(0), leader.ports));
         followerServer = TestNode.await(HttpServer.start(follower.system, HttpSettings.onLoopback(0), follower.ports));
     }
@@ -58,17 +58,17 @@ class LeaderProxyTest {
 
     @BeforeEach
     void makeN2Leader() {
-        LEADERS_GROUP.ledBy("n1");
+        LEADER_RAFT_VIEW.ledBy("n1");
         leader.log.setLeadership(new Leadership(true, 7, Optional.of("n2")));
         setLeaderPort(leaderServer.address().getPort());
         follower.log.setLeadership(new Leadership(false, 7, Optional.of("n2")));
-        FOLLOWERS_GROUP.remove(Optional.empty());
-        FOLLOWERS_GROUP.calls.clear();
+        FOLLOWER_RAFT_VIEW.remove(Optional.empty());
+        FOLLOWER_RAFT_VIEW.calls.clear();
     }
 
     private static void setLeaderPort(int port) {
-        FOLLOWERS_GROUP.put("n2", "10.0.0.2:10008", "http://127.0.0.1:" + port, true);
-        FOLLOWERS_GROUP.ledBy("n2");
+        FOLLOWER_RAFT_VIEW.put("n2", "10.0.0.2:10008", "http://127.0.0.1:" + port, true);
+        FOLLOWER_RAFT_VIEW.ledBy("n2");
     }
 
     private static String sendToFollower(String request) {
@@ -93,7 +93,7 @@ class LeaderProxyTest {
                 .contains("\"Code\":\"OK\"");
         assertThat(leader.get("/api/tags/db1/3306").body()).isEqualTo("[\"a=1\\u0026b\"]");
         assertThat(follower.get("/api/tags/db1/3306").body()).isEqualTo("[]");
-        assertThat(FOLLOWERS_GROUP.calls)
+        assertThat(FOLLOWER_RAFT_VIEW.calls)
                 .as("the follower catches up before it answers")
                 .containsExactly("barrier");
     }
@@ -104,51 +104,53 @@ class LeaderProxyTest {
         assertThat(get("/api/clusters")).startsWith("HTTP/1.1 200");
         assertThat(get("/api/leader-check")).startsWith("HTTP/1.1 404");
         assertThat(get("/api/routed-leader-check")).startsWith("HTTP/1.1 200").endsWith("\"OK\"");
-        assertThat(FOLLOWERS_GROUP.calls).isEmpty();
+        assertThat(FOLLOWER_RAFT_VIEW.calls).isEmpty();
     }
 
     @Test
-    void forwardsReadsUntilAllServersAreProbedIfTheLeaderIsReachable() {
+    void newNodeForwardsReadsToAReachableLeaderUntilAllServersAreProbed() {
         leader.get("/api/tag/pay1/3306?tag=only=there");
-        try (TestNode fresh = TestNode.justStarted(FOLLOWERS_GROUP)) {
-            InstanceKey unseen = SampleServers.key("db9");
-            fresh.log.propose(new FleetChange.Discover(new TreeSet<>(List.of(SampleServers.key("pay1"), unseen))));
-            fresh.log.setLeadership(new Leadership(false, 7, Optional.of("n2")));
-            assertThat(fresh.get("/api/tags/pay1/3306").body()).isEqualTo("[\"only=there\"]");
-            assertThat(fresh.get("/api/v2/instances/pay1:3306/tags").body()).contains("there");
-            assertThat(fresh.get("/api/leader-check").status()).isEqualTo(404);
+        try (TestNode newlyStartedNode = TestNode.justStarted(FOLLOWER_RAFT_VIEW)) {
+            InstanceKey unprobedServer = SampleServers.key("db9");
+            newlyStartedNode.log.propose(
+                    new FleetChange.Discover(new TreeSet<>(List.of(SampleServers.key("pay1"), unprobedServer))));
+            newlyStartedNode.log.setLeadership(new Leadership(false, 7, Optional.of("n2")));
+            assertThat(newlyStartedNode.get("/api/tags/pay1/3306").body()).isEqualTo("[\"only=there\"]");
+            assertThat(newlyStartedNode.get("/api/v2/instances/pay1:3306/tags").body())
+                    .contains("there");
+            assertThat(newlyStartedNode.get("/api/leader-check").status()).isEqualTo(404);
 
             setLeaderPort(unusedPort());
-            assertThat(fresh.get("/api/tags/pay1/3306").body()).isEqualTo("[]");
+            assertThat(newlyStartedNode.get("/api/tags/pay1/3306").body()).isEqualTo("[]");
 
             setLeaderPort(leaderServer.address().getPort());
-            fresh.log.propose(new FleetChange.Forget(List.of(unseen), TestNode.NOW));
-            assertThat(fresh.get("/api/tags/pay1/3306").body()).isEqualTo("[]");
+            newlyStartedNode.log.propose(new FleetChange.Forget(List.of(unprobedServer), TestNode.NOW));
+            assertThat(newlyStartedNode.get("/api/tags/pay1/3306").body()).isEqualTo("[]");
         }
     }
 
     /** Nodes may be configured with different authentication methods. */
     @Test
     void newlyStartedNodeAnswersLocallyWhenTheLeaderReturns401() throws IOException {
-        var strict =
+        var rejectingLeader =
                 com.sun.net.httpserver.HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        strict.createContext("/", exchange -> {
+        rejectingLeader.createContext("/", exchange -> {
             exchange.sendResponseHeaders(401, -1);
             exchange.close();
         });
-        strict.start();
-        try (TestNode fresh = TestNode.justStarted(FOLLOWERS_GROUP)) {
-            fresh.log.setLeadership(new Leadership(false, 7, Optional.of("n2")));
-            setLeaderPort(strict.getAddress().getPort());
-            assertThat(fresh.get("/api/tags/pay1/3306").body()).isEqualTo("[]");
+        rejectingLeader.start();
+        try (TestNode newlyStartedNode = TestNode.justStarted(FOLLOWER_RAFT_VIEW)) {
+            newlyStartedNode.log.setLeadership(new Leadership(false, 7, Optional.of("n2")));
+            setLeaderPort(rejectingLeader.getAddress().getPort());
+            assertThat(newlyStartedNode.get("/api/tags/pay1/3306").body()).isEqualTo("[]");
         } finally {
-            strict.stop(0);
+            rejectingLeader.stop(0);
         }
     }
 
     @Test
     void forwardsHeadersAndAppendsTheClientAddress() {
-        String answer = sendToFollower(lines(
+        String response = sendToFollower(lines(
                 "GET /api/headers?consistency=leader HTTP/1.1",
                 "Host: follower.example",
                 "Accept-Encoding: gzip",
@@ -158,7 +160,7 @@ class LeaderProxyTest {
                 "Connection: close",
                 "",
                 ""));
-        assertThat(answer)
+        assertThat(response)
                 .contains("\"X-Forwarded-For\":[\"192.0.2.7, 127.0.0.1\"]")
                 .contains("\"X-Quorate-Forwarded\":[\"n1\"]")
                 .contains("\"Cookie\":[\"***\"]")
@@ -199,7 +201,7 @@ class LeaderProxyTest {
 
     @Test
     void doesNotForwardARequestTwice() {
-        HttpResponse response = follower.raw(HttpRequest.GET("/api/tag/db1/3306?tag=loop=1")
+        HttpResponse response = follower.sendRaw(HttpRequest.GET("/api/tag/db1/3306?tag=loop=1")
                 .addHeader(RawHeader.create("X-Quorate-Forwarded", "n3")));
         assertThat(response.status().intValue()).isEqualTo(503);
         assertThat(response.getHeader("Retry-After")).isPresent();
@@ -207,18 +209,18 @@ class LeaderProxyTest {
 
     @Test
     void deposedLeaderRefusesAForwardedChange() {
-        LEADERS_GROUP.withoutLeader();
+        LEADER_RAFT_VIEW.withoutLeader();
         leader.log.setLeadership(Leadership.NONE);
-        String answer = get("/api/tag/db1/3306?tag=x=1");
-        assertThat(answer).startsWith("HTTP/1.1 503").contains("is not the leader");
+        String response = get("/api/tag/db1/3306?tag=x=1");
+        assertThat(response).startsWith("HTTP/1.1 503").contains("is not the leader");
     }
 
     @Test
-    void refusesChangesWithAReasonWithoutALeader() {
-        FOLLOWERS_GROUP.withoutLeader();
+    void explainsWhyAChangeIsRefusedWhenThereIsNoLeader() {
+        FOLLOWER_RAFT_VIEW.withoutLeader();
         follower.log.setLeadership(Leadership.NONE);
-        String answer = get("/api/begin-downtime/db1/3306/me/why");
-        assertThat(answer)
+        String response = get("/api/begin-downtime/db1/3306/me/why");
+        assertThat(response)
                 .startsWith("HTTP/1.1 503")
                 .contains("Retry-After: 1")
                 .contains("Nothing was changed: no leader is known; this node is a candidate in term 7");
@@ -227,7 +229,7 @@ class LeaderProxyTest {
 
     @Test
     void routedLeaderCheckFailsWithoutALeader() {
-        FOLLOWERS_GROUP.withoutLeader();
+        FOLLOWER_RAFT_VIEW.withoutLeader();
         follower.log.setLeadership(Leadership.NONE);
         assertThat(get("/api/routed-leader-check")).startsWith("HTTP/1.1 404").endsWith("\"Not leader\"");
         assertThat(get("/api/routed-leader-check/500"))
@@ -237,14 +239,14 @@ class LeaderProxyTest {
 
     @Test
     void routedLeaderCheckFailsWhenTheLeaderWasDeposed() {
-        LEADERS_GROUP.withoutLeader();
+        LEADER_RAFT_VIEW.withoutLeader();
         leader.log.setLeadership(Leadership.NONE);
         assertThat(get("/api/routed-leader-check")).startsWith("HTTP/1.1 404").endsWith("\"Not leader\"");
     }
 
     @Test
     void failedLeaderReadDoesNotMentionAChange() {
-        FOLLOWERS_GROUP.withoutLeader();
+        FOLLOWER_RAFT_VIEW.withoutLeader();
         follower.log.setLeadership(Leadership.NONE);
         for (String path : List.of("/api/clusters", "/hraftd/key/k")) {
             assertThat(get(path + "?consistency=leader"))
@@ -256,8 +258,8 @@ class LeaderProxyTest {
 
     @Test
     void removedNodeReportsItsRemoval() {
-        FOLLOWERS_GROUP.withoutLeader();
-        FOLLOWERS_GROUP.remove(Optional.of("This node, n1, was removed"));
+        FOLLOWER_RAFT_VIEW.withoutLeader();
+        FOLLOWER_RAFT_VIEW.remove(Optional.of("This node, n1, was removed"));
         follower.log.setLeadership(Leadership.NONE);
         assertThat(get("/api/tag/db1/3306?tag=x=1"))
                 .startsWith("HTTP/1.1 503")
@@ -289,14 +291,15 @@ class LeaderProxyTest {
     }
 
     @Test
-    void leaderLostWithAnOpenConnectionReturns500() throws IOException {
+    void returns500IfTheLeaderIsLostDuringAForwardedRequest() throws IOException {
         try (ServerSocket silentServer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 RawClient client = new RawClient(followerServer.address())) {
             setLeaderPort(silentServer.getLocalPort());
             client.send(lines("GET /api/tag/db1/3306?tag=x=1 HTTP/1.1", "Host: x", "Connection: close", "", ""));
-            try (var unanswered = silentServer.accept()) {
-                FOLLOWERS_GROUP.put("n2", "10.0.0.2:10008", "http://127.0.0.1:" + silentServer.getLocalPort(), false);
-                FOLLOWERS_GROUP.ledBy("n3");
+            try (var unansweredConnection = silentServer.accept()) {
+                FOLLOWER_RAFT_VIEW.put(
+                        "n2", "10.0.0.2:10008", "http://127.0.0.1:" + silentServer.getLocalPort(), false);
+                FOLLOWER_RAFT_VIEW.ledBy("n3");
                 assertThat(client.readAll()).startsWith("HTTP/1.1 500");
             }
         }
@@ -304,12 +307,12 @@ class LeaderProxyTest {
 
     @Test
     void waitsForAFormerLeaderThatIsStillActive() throws IOException, InterruptedException {
-        try (ServerSocket slow = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        try (ServerSocket slowLeader = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 RawClient client = new RawClient(followerServer.address())) {
-            setLeaderPort(slow.getLocalPort());
+            setLeaderPort(slowLeader.getLocalPort());
             client.send(lines("GET /api/tag/db1/3306?tag=x=1 HTTP/1.1", "Host: x", "Connection: close", "", ""));
-            try (var accepted = slow.accept()) {
-                FOLLOWERS_GROUP.ledBy("n3");
+            try (var accepted = slowLeader.accept()) {
+                FOLLOWER_RAFT_VIEW.ledBy("n3");
                 Thread.sleep(6_000);
                 accepted.getOutputStream()
                         .write(lines("HTTP/1.1 200 OK", "Content-Length: 0", "", "")

@@ -73,12 +73,13 @@ class HttpServerTest {
     void servesWebUiFilesWithAnEtag() {
         String first = get("/web/sample-for-tests.html");
         assertThat(first).startsWith("HTTP/1.1 200 OK").contains("Cache-Control: no-cache", "text/html; charset=UTF-8");
-        String tag = first.substring(first.indexOf("ETag: ") + 6, first.indexOf("\r\n", first.indexOf("ETag: ")));
+        String etag = first.substring(first.indexOf("ETag: ") + 6, first.indexOf("\r\n", first.indexOf("ETag: ")));
         try (RawClient client = client()) {
-            String again = client.send("GET /web/sample-for-tests.html HTTP/1.1\r\nHost: x\r\nConnection: close\r\n"
-                            + "If-None-Match: " + tag + "\r\n\r\n")
+            String conditionalResponse = client.send(
+                            "GET /web/sample-for-tests.html HTTP/1.1\r\nHost: x\r\nConnection: close\r\n"
+                                    + "If-None-Match: " + etag + "\r\n\r\n")
                     .readAll();
-            assertThat(again).startsWith("HTTP/1.1 304");
+            assertThat(conditionalResponse).startsWith("HTTP/1.1 304");
         }
     }
 
@@ -109,16 +110,16 @@ class HttpServerTest {
     void answersHostileRequestsWithoutAnInternalError() {
         long seed = 20_260_301L;
         Random random = new Random(seed);
-        HostileRequests hostile = new HostileRequests(random);
+        HostileRequests hostileRequests = new HostileRequests(random);
         for (int i = 0; i < 2_000; i++) {
-            String target = hostile.next();
-            String answer = get(target);
-            assertThat(answer).as("seed %s, request %s: %s", seed, i, target).startsWith("HTTP/1.1 ");
-            String body = answer.substring(answer.indexOf("\r\n\r\n") + 4);
+            String target = hostileRequests.next();
+            String response = get(target);
+            assertThat(response).as("seed %s, request %s: %s", seed, i, target).startsWith("HTTP/1.1 ");
+            String body = response.substring(response.indexOf("\r\n\r\n") + 4);
             assertThat(body)
                     .as("seed %s, request %s: %s", seed, i, target)
                     .doesNotContain("Exception", "\tat ", "Internal error");
-            if (!answer.startsWith("HTTP/1.1 200") && !answer.startsWith("HTTP/1.1 404")) {
+            if (!response.startsWith("HTTP/1.1 200") && !response.startsWith("HTTP/1.1 404")) {
                 assertThat(body).as(target).startsWith("{\"Code\":\"ERROR\",\"Message\":\"");
             }
         }
@@ -155,7 +156,7 @@ class HttpServerTest {
             assertThat(greeting).contains("Content-Type: text/event-stream");
             node.readModel.publish(
                     SampleServers.topology("new1:3306", SampleServers.seen(SampleServers.primary("new1", "fresh"))));
-            recover();
+            recordRecovery();
             String events = client.readUntil(text -> text.contains("event: recovery-ended"));
             assertThat(events)
                     .containsSubsequence(
@@ -185,7 +186,7 @@ class HttpServerTest {
     @Test
     void disconnectedWatcherFreesItsSlot() {
         for (int i = 0; i < 600; i++) {
-            HttpResponse events = node.raw(HttpRequest.GET("/api/v2/events"));
+            HttpResponse events = node.sendRaw(HttpRequest.GET("/api/v2/events"));
             assertThat(events.status().intValue())
                     .as("watcher %s, connected after the previous watcher disconnected", i)
                     .isEqualTo(200);
@@ -206,7 +207,7 @@ class HttpServerTest {
         }
     }
 
-    private static void recover() {
+    private static void recordRecovery() {
         FailureSummary failure = new FailureSummary(
                 key("db1"), "DeadMaster", "dead", List.of(), "db1:3306", "", "", true, false, List.of(), "");
         node.log.propose(new RecoveryChange.RegisterRecovery(

@@ -29,7 +29,7 @@ class OrchestratorLinksTest {
         "status, nodes",
         "css/base.css,"
     })
-    void mapsEachPage(String path, String route) {
+    void mapsEachOrchestratorPageToAWebUiRoute(String path, String route) {
         assertThat(OrchestratorLinks.route(List.of(path.split("/")), "").orElse(null))
                 .isEqualTo(route);
     }

@@ -82,8 +82,8 @@ class UnixSocketTest {
 
     @Test
     void clientHonorsItsReadTimeout() throws IOException {
-        try (ServerSocketChannel silent = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
-            silent.bind(UnixDomainSocketAddress.of(socket()));
+        try (ServerSocketChannel silentServer = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            silentServer.bind(UnixDomainSocketAddress.of(socket()));
             ClientSettings settings = ClientSettings.of("unix:" + socket())
                     .withPatience(Duration.ZERO)
                     .withReadTimeout(Duration.ofMillis(50));
@@ -187,8 +187,8 @@ class UnixSocketTest {
 
     @Test
     void refusesASocketThatIsInUse() throws IOException {
-        try (ServerSocketChannel other = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
-            other.bind(UnixDomainSocketAddress.of(socket()));
+        try (ServerSocketChannel otherListener = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            otherListener.bind(UnixDomainSocketAddress.of(socket()));
             HttpSettings settings = HttpSettings.onLoopback(0)
                     .with(new HttpSettings.Transport(Optional.of(socket()), Optional.empty(), true));
 
@@ -211,9 +211,9 @@ class UnixSocketTest {
     @Test
     void removesTheSocketFileOnStop() {
         listen();
-        HttpServer running = server.orElseThrow();
-        assertThat(running.localAddress()).isEqualTo(UnixDomainSocketAddress.of(socket()));
-        TestNode.await(running.stop(Duration.ofMillis(100)));
+        HttpServer runningServer = server.orElseThrow();
+        assertThat(runningServer.localAddress()).isEqualTo(UnixDomainSocketAddress.of(socket()));
+        TestNode.await(runningServer.stop(Duration.ofMillis(100)));
         assertThat(socket()).doesNotExist();
     }
 }

@@ -28,12 +28,12 @@ class Ham4dbDialectTest {
 
     @Test
     void envelopeUsesDetailInsteadOfDetails() {
-        JsonNode done = node.get("/ham4db/api/begin-downtime/db2/3306/me/%22,%22Details%22:/5m")
+        JsonNode successResponse = node.get("/ham4db/api/begin-downtime/db2/3306/me/%22,%22Details%22:/5m")
                 .json();
-        assertThat(done.path("Code").asText()).isEqualTo("OK");
-        assertThat(done.path("HttpStatus").asInt()).isEqualTo(200);
-        assertThat(done.path("Detail").path("Hostname").asText()).isEqualTo("db2");
-        assertThat(done.has("Details")).isFalse();
+        assertThat(successResponse.path("Code").asText()).isEqualTo("OK");
+        assertThat(successResponse.path("HttpStatus").asInt()).isEqualTo(200);
+        assertThat(successResponse.path("Detail").path("Hostname").asText()).isEqualTo("db2");
+        assertThat(successResponse.has("Details")).isFalse();
         TestNode.Response refused = node.get("/ham4db/api/relocate/db2/x/db3/3306");
         assertThat(refused.status()).isEqualTo(500);
         assertThat(refused.json().path("Detail").isNull()).isTrue();
@@ -58,16 +58,16 @@ class Ham4dbDialectTest {
     }
 
     @Test
-    void theDialectServesBothClientsUnderApi() {
+    void apiReturnsBothDetailAndDetailsIfTheHam4dbDialectIsEnabled() {
         assertThat(node.get("/api/mysql/topology/shop").json().fieldNames())
                 .toIterable()
                 .containsExactly("Code", "Message", "Details");
         try (TestNode ham4db = new TestNode(HttpSettings.onLoopback(0)
                 .with(new HttpSettings.Transport(Optional.empty(), Optional.empty(), true, List.of(), true)))) {
-            JsonNode answer = ham4db.get("/api/topology/shop").json();
-            assertThat(answer.path("Detail").asText())
+            JsonNode response = ham4db.get("/api/topology/shop").json();
+            assertThat(response.path("Detail").asText())
                     .contains("db2:3306")
-                    .isEqualTo(answer.path("Details").asText());
+                    .isEqualTo(response.path("Details").asText());
         }
     }
 }

@@ -36,9 +36,9 @@ class OrchestratorPhrasesTest {
             untag/db2/3306?tag=~a                | Untag: does not support negation
             """)
     void errorMessageStartsWithOrchestratorsPhrase(String path, String phrase) {
-        TestNode.Response answer = NODE.get("/api/" + path);
-        assertThat(answer.status()).isEqualTo(500);
-        assertThat(answer.json().path("Message").asText()).startsWith(phrase);
+        TestNode.Response response = NODE.get("/api/" + path);
+        assertThat(response.status()).isEqualTo(500);
+        assertThat(response.json().path("Message").asText()).startsWith(phrase);
     }
 
     @Test

@@ -20,27 +20,27 @@ class ClosedConnectionsIT {
     void theLockIsReleasedEvenIfTheFirstAttemptLosesItsConnectionToo() throws SQLException {
         ServerDistribution version = ServerDistribution.MARIADB_11_4;
         try (SandboxServer server = TestServers.sandbox(version).start(version);
-                Connection holder = server.connect();
-                Connection working = server.connect()) {
-            new Session(holder).text("SELECT GET_LOCK('journal', 0)");
+                Connection lockHolder = server.connect();
+                Connection workingConnection = server.connect()) {
+            new Session(lockHolder).text("SELECT GET_LOCK('journal', 0)");
             BackendSocket socket = new BackendSocket();
             socket.abort();
-            ServerThread thread = ServerThread.of(holder).orElseThrow();
-            await().until(() -> thread.state(working) == ServerThread.State.IDLE);
-            LostConnectionDetector connections = new LostConnectionDetector(
+            ServerThread thread = ServerThread.of(lockHolder).orElseThrow();
+            await().until(() -> thread.state(workingConnection) == ServerThread.State.IDLE);
+            LostConnectionDetector detector = new LostConnectionDetector(
                     () -> {
                         throw new SQLException("no connection is waiting, so none is checked");
                     },
                     Runnable::run,
                     Duration.ofMinutes(1));
-            connections.add(new BackendConnection(holder, socket, Optional.of(thread)));
-            Connection broken = server.connect();
-            broken.close();
+            detector.add(new BackendConnection(lockHolder, socket, Optional.of(thread)));
+            Connection closedConnection = server.connect();
+            closedConnection.close();
 
-            connections.killClosed(broken);
-            connections.killClosed(working);
+            detector.killClosed(closedConnection);
+            detector.killClosed(workingConnection);
 
-            assertThat(new Session(working).text("SELECT GET_LOCK('journal', 20)"))
+            assertThat(new Session(workingConnection).text("SELECT GET_LOCK('journal', 20)"))
                     .isEqualTo("1");
         }
     }

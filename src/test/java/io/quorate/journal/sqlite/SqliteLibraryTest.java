@@ -15,9 +15,9 @@ class SqliteLibraryTest {
 
     @Test
     void removesOnlyTheDirectoriesOfDeadProcesses() throws IOException {
-        Path ofDeadProcess = unpacked(".sqlite-library-" + Long.MAX_VALUE / 100);
-        Path ofLiveProcess =
-                unpacked(".sqlite-library-" + ProcessHandle.current().pid());
+        Path ofDeadProcess = createLibraryDirectory(".sqlite-library-" + Long.MAX_VALUE / 100);
+        Path ofLiveProcess = createLibraryDirectory(
+                ".sqlite-library-" + ProcessHandle.current().pid());
         Path other = Files.createDirectory(folder.resolve("sqlite-library-1"));
         SqliteLibrary.removeStaleDirectories(folder);
         assertThat(ofDeadProcess).doesNotExist();
@@ -31,7 +31,7 @@ class SqliteLibraryTest {
         assertThat(folder).isEmptyDirectory();
     }
 
-    private Path unpacked(String name) throws IOException {
+    private Path createLibraryDirectory(String name) throws IOException {
         Path directory = Files.createDirectory(folder.resolve(name));
         Files.createFile(directory.resolve("libsqlitejdbc.so"));
         return directory;

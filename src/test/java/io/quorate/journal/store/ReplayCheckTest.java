@@ -20,7 +20,7 @@ class ReplayCheckTest {
     }
 
     @Test
-    void acceptsTheHoleThatARejectionLeft() {
+    void acceptsAGapLeftByARejectedEvent() {
         ReplayCheck check = check(4, 0, 1);
         assertThat(check.next(1, 0)).isEmpty();
         assertThat(check.next(4, 1)).isEmpty();
@@ -28,7 +28,7 @@ class ReplayCheckTest {
     }
 
     @Test
-    void acceptsAStartInsideAHole() {
+    void acceptsAStartInsideAGap() {
         ReplayCheck check = check(4, 0, 3);
         assertThat(check.next(4, 1)).isEmpty();
     }

@@ -16,7 +16,7 @@ class StoreSettingsTest {
         return ConfigFactory.defaultReference().getConfig("quorate.journal.store");
     }
 
-    private static StoreSettings with(String... keysAndValues) {
+    private static StoreSettings settingsWith(String... keysAndValues) {
         Config config = reference();
         for (int i = 0; i < keysAndValues.length; i += 2) {
             config = ConfigFactory.parseMap(Map.of(keysAndValues[i], keysAndValues[i + 1]))
@@ -35,9 +35,9 @@ class StoreSettingsTest {
     @Test
     void everyKeyInReferenceConfIsRead() {
         for (var entry : reference().entrySet()) {
-            Config without = reference().withoutPath(entry.getKey());
+            Config configWithoutKey = reference().withoutPath(entry.getKey());
             String key = entry.getKey().substring(entry.getKey().lastIndexOf('.') + 1);
-            assertThatThrownBy(() -> StoreSettings.from(without))
+            assertThatThrownBy(() -> StoreSettings.from(configWithoutKey))
                     .as("%s is in reference.conf but StoreSettings does not read it", entry.getKey())
                     .hasMessageFindingMatch("for key '(\\w+\\.)*" + key + "'");
         }
@@ -67,13 +67,15 @@ class StoreSettingsTest {
 
     @Test
     void aWrongValueIsRefusedWithItsKey() {
-        assertThatThrownBy(() -> with("kind", "oracle"))
+        assertThatThrownBy(() -> settingsWith("kind", "oracle"))
                 .hasMessageContainingAll("store.kind", "oracle", "sqlite or mysql");
-        assertThatThrownBy(() -> with("read-connections", "0"))
+        assertThatThrownBy(() -> settingsWith("read-connections", "0"))
                 .hasMessageContainingAll("read-connections", "at least 1");
-        assertThatThrownBy(() -> with("sqlite.busy-timeout", "0s")).hasMessageContaining("sqlite.busy-timeout");
-        assertThatThrownBy(() -> with("mysql.lock-wait-timeout", "200ms")).hasMessageContaining("lock-wait-timeout");
-        assertThatThrownBy(() -> with("kind", "mysql", "mysql.url", URL)).hasMessageContaining("store.mysql.user");
+        assertThatThrownBy(() -> settingsWith("sqlite.busy-timeout", "0s")).hasMessageContaining("sqlite.busy-timeout");
+        assertThatThrownBy(() -> settingsWith("mysql.lock-wait-timeout", "200ms"))
+                .hasMessageContaining("lock-wait-timeout");
+        assertThatThrownBy(() -> settingsWith("kind", "mysql", "mysql.url", URL))
+                .hasMessageContaining("store.mysql.user");
     }
 
     @Test
@@ -102,7 +104,7 @@ class StoreSettingsTest {
     @Test
     void thePasswordIsNeverPrinted() {
         StoreSettings settings =
-                with("kind", "mysql", "mysql.url", URL, "mysql.user", "quorate", "mysql.password", "topsecret");
+                settingsWith("kind", "mysql", "mysql.url", URL, "mysql.user", "quorate", "mysql.password", "topsecret");
         assertThat(settings.mysql().password().text()).isEqualTo("topsecret");
         assertThat(settings.toString()).contains("quorate").doesNotContain("topsecret");
     }

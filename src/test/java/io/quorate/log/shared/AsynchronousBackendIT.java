@@ -1,6 +1,6 @@
 package io.quorate.log.shared;
 
-import static io.quorate.log.ReplicatedLogContract.until;
+import static io.quorate.log.ReplicatedLogContract.waitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sandbox.ReplicationLink;
@@ -26,7 +26,7 @@ class AsynchronousBackendIT {
     @TempDir
     private Path folder;
 
-    private static SandboxTopology pair(String format) {
+    private static SandboxTopology startReplicatedPair(String format) {
         return TestServers.topology(ServerDistribution.MYSQL_8_0)
                 .with("binlog-format=" + format)
                 .replicas(1)
@@ -35,7 +35,7 @@ class AsynchronousBackendIT {
 
     @Test
     void aPlannedSwitchoverLosesNothingAndALossyFailoverIsReported() throws IOException {
-        try (SandboxTopology pair = pair("ROW");
+        try (SandboxTopology pair = startReplicatedPair("ROW");
                 BackendProxy proxy = new BackendProxy(folder);
                 SharedLogs logs = new SharedLogs(pair.primary()::execute)) {
             SandboxServer first = pair.primary();
@@ -44,7 +44,8 @@ class AsynchronousBackendIT {
             logs.startAll(List.of(proxy.port, proxy.port, proxy.port));
             try (Workload load = new Workload(logs)) {
                 first.execute("SET GLOBAL read_only = ON");
-                until(() -> logs.all.stream().allMatch(log -> log.problem().isPresent()));
+                waitUntil(
+                        () -> logs.nodes.stream().allMatch(log -> log.problem().isPresent()));
                 pair.awaitCaughtUp(TIMEOUT);
                 promote(second);
                 first.replication().follow(second, ReplicationLink.standard());
@@ -53,57 +54,57 @@ class AsynchronousBackendIT {
             }
             SandboxTopology.awaitCaughtUp(first, second, TIMEOUT);
             first.replication().stop();
-            writeEverywhere(logs, "lost");
-            long epoch = logs.all.get(0).leadership().epoch();
+            writeAndAwaitAllNodes(logs, "lost");
+            long epoch = logs.nodes.get(0).leadership().epoch();
             second.kill();
             promote(first);
             proxy.routeTo(first.port());
-            writeEverywhere(logs, "after");
+            writeAndAwaitAllNodes(logs, "after");
             assertThat(logs.rewinds).hasSize(3);
-            assertThat(logs.all.get(0).state().keyValues().get("lost")).isEmpty();
-            assertThat(logs.all.get(0).leadership().epoch()).isGreaterThan(epoch);
+            assertThat(logs.nodes.get(0).state().keyValues().get("lost")).isEmpty();
+            assertThat(logs.nodes.get(0).leadership().epoch()).isGreaterThan(epoch);
         }
     }
 
     @Test
     void aStatementBasedPairConvergesAfterAFailoverWithLoss() throws IOException {
-        try (SandboxTopology pair = pair("STATEMENT");
+        try (SandboxTopology pair = startReplicatedPair("STATEMENT");
                 BackendProxy proxy = new BackendProxy(folder);
                 SharedLogs logs = new SharedLogs(pair.primary()::execute)) {
             SandboxServer first = pair.primary();
-            SandboxServer second = coPrimary(pair);
+            SandboxServer second = makeCoPrimary(pair);
             first.execute(BackendProxy.CHECK_USER + " IDENTIFIED WITH mysql_native_password BY ''");
             pair.awaitCaughtUp(TIMEOUT);
             proxy.prefer(first.port(), second.port());
             logs.startAll(List.of(proxy.port, proxy.port, proxy.port));
-            writeEverywhere(logs, "before");
+            writeAndAwaitAllNodes(logs, "before");
             pair.awaitCaughtUp(TIMEOUT);
             second.replication().stop();
-            writeEverywhere(logs, "lost");
+            writeAndAwaitAllNodes(logs, "lost");
             first.kill();
-            writeEverywhere(logs, "after");
+            writeAndAwaitAllNodes(logs, "after");
             assertThat(logs.rewinds).hasSize(3);
-            long epoch = logs.all.get(0).leadership().epoch();
+            long epoch = logs.nodes.get(0).leadership().epoch();
             first.start();
             first.execute("SET GLOBAL read_only = OFF");
             reconnect(first, second);
-            until(() -> logs.all.get(0).leadership().epoch() > epoch);
+            waitUntil(() -> logs.nodes.get(0).leadership().epoch() > epoch);
             assertConverged(logs, first, second);
         }
     }
 
     @Test
     void theNewerEpochWinsOnBothServersAfterASplitBrain() {
-        try (SandboxTopology pair = pair("STATEMENT");
+        try (SandboxTopology pair = startReplicatedPair("STATEMENT");
                 SharedLogs logs = new SharedLogs(pair.primary()::execute)) {
             SandboxServer first = pair.primary();
-            SandboxServer second = coPrimary(pair);
+            SandboxServer second = makeCoPrimary(pair);
             SharedLog left = logs.start(first.port());
             pair.awaitCaughtUp(TIMEOUT);
             SharedLog right = logs.start(second.port());
-            writeEverywhere(logs, "before");
+            writeAndAwaitAllNodes(logs, "before");
             pair.servers().forEach(server -> server.replication().stop());
-            until(() -> left.leadership().isLeader() && right.leadership().isLeader());
+            waitUntil(() -> left.leadership().isLeader() && right.leadership().isLeader());
             SharedLogs.write(left, "lost");
             SharedLogs.write(right, "after");
             reconnect(first, second);
@@ -113,16 +114,17 @@ class AsynchronousBackendIT {
     }
 
     private static void assertConverged(SharedLogs logs, SandboxServer first, SandboxServer second) {
-        writeEverywhere(logs, "last");
+        writeAndAwaitAllNodes(logs, "last");
         logs.startAll(List.of(first.port(), second.port()));
         logs.awaitEqualStates();
-        KeyValues stored = logs.all.get(0).state().keyValues();
+        KeyValues stored = logs.nodes.get(0).state().keyValues();
         assertThat(Stream.of("before", "lost", "after", "last")
                         .filter(key -> stored.get(key).isPresent()))
                 .containsExactly("before", "after", "last");
         assertThat(List.of(first, second))
                 .allMatch(server -> server.replication().isRunning());
-        until(() -> logs.all.stream().filter(log -> log.leadership().isLeader()).count() == 1);
+        waitUntil(() ->
+                logs.nodes.stream().filter(log -> log.leadership().isLeader()).count() == 1);
     }
 
     private static void reconnect(SandboxServer first, SandboxServer second) {
@@ -132,7 +134,7 @@ class AsynchronousBackendIT {
         SandboxTopology.awaitCaughtUp(second, first, TIMEOUT);
     }
 
-    private static SandboxServer coPrimary(SandboxTopology pair) {
+    private static SandboxServer makeCoPrimary(SandboxTopology pair) {
         SandboxServer second = pair.replicas().get(0);
         second.execute("SET GLOBAL read_only = OFF");
         pair.primary().replication().follow(second, ReplicationLink.standard());
@@ -144,8 +146,8 @@ class AsynchronousBackendIT {
         server.execute("SET GLOBAL read_only = OFF");
     }
 
-    private static void writeEverywhere(SharedLogs logs, String key) {
-        SharedLogs.write(logs.all.get(0), key);
+    private static void writeAndAwaitAllNodes(SharedLogs logs, String key) {
+        SharedLogs.write(logs.nodes.get(0), key);
         logs.awaitEqualStates();
     }
 }

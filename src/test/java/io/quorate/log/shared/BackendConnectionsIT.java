@@ -1,6 +1,6 @@
 package io.quorate.log.shared;
 
-import static io.quorate.log.ReplicatedLogContract.until;
+import static io.quorate.log.ReplicatedLogContract.waitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -55,7 +55,7 @@ class BackendConnectionsIT {
         } finally {
             server.resume();
         }
-        until(() -> connects(store));
+        waitUntil(() -> canConnect(store));
         store.close();
         assertThat(status("Aborted_connects")).isEqualTo(aborted);
         assertThat(status("Connections") - connections).isLessThan(12);
@@ -93,17 +93,17 @@ class BackendConnectionsIT {
                 session.text("SELECT epoch FROM journal_lease FOR UPDATE");
                 return session.text("SELECT CONNECTION_ID()");
             });
-            link.loseOpenConnections();
+            link.blackholeOpenConnections();
             store.close();
-            until(() -> connects(store));
-            until(() -> server.queryOne("SELECT ID FROM information_schema.PROCESSLIST WHERE ID = " + id)
+            waitUntil(() -> canConnect(store));
+            waitUntil(() -> server.queryOne("SELECT ID FROM information_schema.PROCESSLIST WHERE ID = " + id)
                     .isEmpty());
             store.close();
         }
     }
 
     @Test
-    void aJournalWritesOnANewConnectionWhenTheIdleOneIsLost() throws IOException {
+    void aJournalReconnectsToWriteWhenItsIdleConnectionIsLost() throws IOException {
         try (TcpRelay link = new TcpRelay("127.0.0.1", 0, server.port())) {
             MysqlStore store = new MysqlStore(logs.settings(link.port(), Map.of("socket-timeout", "1m")));
             store.open();
@@ -111,7 +111,7 @@ class BackendConnectionsIT {
             link.closeOpenConnections();
             String second = store.write(session -> session.text("SELECT CONNECTION_ID()"));
             store.keepAlive();
-            link.loseOpenConnections();
+            link.blackholeOpenConnections();
             String third = store.write(session -> session.text("SELECT CONNECTION_ID()"));
             assertThat(second).isNotEqualTo(first).isNotEqualTo(third);
 
@@ -128,7 +128,7 @@ class BackendConnectionsIT {
         return new SharedStore(logs.settings(port, overrides).mysql(), Duration.ofHours(1));
     }
 
-    private static boolean connects(SharedStore store) {
+    private static boolean canConnect(SharedStore store) {
         try {
             store.connect();
             return true;

@@ -59,13 +59,13 @@ class BackendGlobalsIT {
                 SharedLogs logs = new SharedLogs(server::execute)) {
             UnusualGlobals.applyAll(server);
             logs.startAll(List.of(server.port(), server.port()));
-            logs.leader();
+            logs.awaitLeaderIndex();
             for (int i = 0; i < 6; i++) {
-                SharedLogs.write(logs.all.get(i % 2), "key" + i);
+                SharedLogs.write(logs.nodes.get(i % 2), "key" + i);
             }
             logs.awaitEqualStates();
             assertThat(logs.start(server.port()).state().keyValues())
-                    .isEqualTo(logs.all.get(0).state().keyValues());
+                    .isEqualTo(logs.nodes.get(0).state().keyValues());
         }
     }
 
@@ -83,7 +83,7 @@ class BackendGlobalsIT {
                     .contains("1");
 
             server.execute("ALTER USER " + SharedLogs.USER + " WITH MAX_USER_CONNECTIONS 1");
-            try (Connection only = Awaitility.await()
+            try (Connection onlyAllowedConnection = Awaitility.await()
                     .atMost(Duration.ofMinutes(1))
                     .ignoreExceptions()
                     .until(new MysqlConnections(settings)::open, opened -> true)) {

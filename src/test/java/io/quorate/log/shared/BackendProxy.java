@@ -55,7 +55,7 @@ final class BackendProxy implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("haproxy.log").toFile())
                 .start();
-        ReplicatedLogContract.until(() -> {
+        ReplicatedLogContract.waitUntil(() -> {
             try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
                 return socket.isConnected();
             } catch (IOException notYet) {

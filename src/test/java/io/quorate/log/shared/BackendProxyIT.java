@@ -23,7 +23,7 @@ class BackendProxyIT {
 
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_4", "MYSQL_9", "MARIADB_11_4"})
-    void theCheckLogsInWithTheServersDefaultMethod(ServerDistribution version) throws Exception {
+    void theHealthCheckLogsInWithTheServersDefaultAuthenticationPlugin(ServerDistribution version) throws Exception {
         try (BackendProxy proxy = new BackendProxy(folder);
                 SandboxServer server = TestServers.sandbox(version).start(version);
                 SharedLogs logs = new SharedLogs(server::execute)) {

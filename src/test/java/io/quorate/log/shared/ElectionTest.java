@@ -26,7 +26,7 @@ class ElectionTest {
     }
 
     @Test
-    void theHolderStopsBeforeANodeWithAShorterSettingMayStart() {
+    void theLeaseEndsBeforeANodeWithAShorterLeaseSettingMayAcquireIt() {
         electA();
         assertThat(a.leads(799 * MS)).isTrue();
         assertThat(a.leads(800 * MS)).isFalse();
@@ -36,10 +36,10 @@ class ElectionTest {
 
     @Test
     void aLateRenewalKeepsTheEpochButALongOutageEndsIt() {
-        Lease second = electA().renewed(LogPosition.START);
-        a.committed(second, 1500 * MS, 1500 * MS);
+        Lease renewedLease = electA().renewed(LogPosition.START);
+        a.committed(renewedLease, 1500 * MS, 1500 * MS);
         assertThat(a.leads(1500 * MS)).isTrue();
-        a.committed(second.renewed(LogPosition.START), 3400 * MS, 3500 * MS);
+        a.committed(renewedLease.renewed(LogPosition.START), 3400 * MS, 3500 * MS);
         assertThat(a.leads(3500 * MS)).isFalse();
         assertThat(a.mayAcquire(3500 * MS)).isTrue();
         assertThat(a.nextLease(0).epoch()).isEqualTo(8);

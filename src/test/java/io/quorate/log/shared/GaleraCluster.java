@@ -1,6 +1,6 @@
 package io.quorate.log.shared;
 
-import static io.quorate.log.ReplicatedLogContract.until;
+import static io.quorate.log.ReplicatedLogContract.waitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.journal.store.Session;
@@ -93,7 +93,7 @@ final class GaleraCluster implements AutoCloseable {
                         FreePort.take()));
         Process process = launch(member, SERVER.toString(), "--defaults-file=" + file);
         members.put(member, process);
-        until(() -> !process.isAlive() || isSynced(member));
+        waitUntil(() -> !process.isAlive() || isSynced(member));
         assertThat(process.isAlive())
                 .as(Files.readString(folder.resolve(member + ".log")))
                 .isTrue();

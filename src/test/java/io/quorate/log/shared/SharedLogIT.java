@@ -2,7 +2,7 @@ package io.quorate.log.shared;
 
 import static io.quorate.log.ReplicatedLogContract.join;
 import static io.quorate.log.ReplicatedLogContract.put;
-import static io.quorate.log.ReplicatedLogContract.until;
+import static io.quorate.log.ReplicatedLogContract.waitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -45,31 +45,33 @@ class SharedLogIT {
     }
 
     @Test
-    void aLeaderThatVanishesInATransactionIsReplacedAndFenced() {
+    void aLeaderThatHangsInATransactionIsReplacedAndFenced() {
         try (StallableLink link = StallableLink.to(server.port())) {
-            SharedLog old = logs.start(link.port());
-            SharedLog next = logs.start(server.port());
-            SharedStore vanished =
+            SharedLog oldLeader = logs.start(link.port());
+            SharedLog nextLeader = logs.start(server.port());
+            SharedStore hungStore =
                     new SharedStore(logs.settings(server.port(), Map.of()).mysql(), Duration.ofSeconds(2));
-            vanished.connect();
-            Lease stale = vanished.run(session -> {
+            hungStore.connect();
+            Lease stale = hungStore.run(session -> {
                 session.execute("START TRANSACTION");
                 session.text("SELECT epoch FROM journal_lease FOR UPDATE");
                 return LeaseTable.read(session);
             });
             link.stall();
-            CompletionStage<Outcome> late = old.propose(put("late", "1"));
-            until(() -> next.leadership().isLeader());
-            assertThat(old.leadership().isLeader()).isFalse();
+            CompletionStage<Outcome> lateProposal = oldLeader.propose(put("late", "1"));
+            waitUntil(() -> nextLeader.leadership().isLeader());
+            assertThat(oldLeader.leadership().isLeader()).isFalse();
             link.resume();
-            assertThatThrownBy(() -> join(late)).cause().isInstanceOfAny(LogUnavailable.class, OutcomeUnknown.class);
-            vanished.close();
-            vanished.connect();
-            assertThat(vanished.<Boolean>write(session -> LeaseTable.advance(session, stale.renewed(stale.end()))))
+            assertThatThrownBy(() -> join(lateProposal))
+                    .cause()
+                    .isInstanceOfAny(LogUnavailable.class, OutcomeUnknown.class);
+            hungStore.close();
+            hungStore.connect();
+            assertThat(hungStore.<Boolean>write(session -> LeaseTable.advance(session, stale.renewed(stale.end()))))
                     .isFalse();
-            vanished.close();
-            SharedLogs.write(old, "after");
-            assertThat(old.state().keyValues().get("late")).isEmpty();
+            hungStore.close();
+            SharedLogs.write(oldLeader, "after");
+            assertThat(oldLeader.state().keyValues().get("late")).isEmpty();
         }
     }
 
@@ -88,16 +90,16 @@ class SharedLogIT {
         assertThat(log.leadership()).isEqualTo(Leadership.NONE);
         assertThat(log.problem().orElseThrow()).contains("orc1");
         server.execute("UPDATE " + table + " SET last_seen_active = NOW() - INTERVAL 11 SECOND");
-        until(() -> log.leadership().isLeader());
+        waitUntil(() -> log.leadership().isLeader());
         server.execute("UPDATE " + table + " SET last_seen_active = NOW() + INTERVAL 1 HOUR");
-        until(() -> log.leadership().leader().isEmpty());
+        waitUntil(() -> log.leadership().leader().isEmpty());
     }
 
     /** Taking the single-node lock even briefly would make the leader of the shared log resign. */
     @Test
     void aRefusedSingleNodeNeverAsksForTheLock() throws SQLException {
         SharedLog log = logs.start(server.port());
-        until(() -> log.leadership().isLeader());
+        waitUntil(() -> log.leadership().isLeader());
         String lock = "quorate-journal-" + UUID.nameUUIDFromBytes(logs.schema.getBytes(StandardCharsets.UTF_8));
         try (Connection other =
                 new MysqlConnections(logs.settings(server.port(), Map.of()).mysql()).open()) {
@@ -117,7 +119,7 @@ class SharedLogIT {
         SharedLog log = logs.start(server.port());
         assertThat(log.leadership()).isEqualTo(Leadership.NONE);
         single.close();
-        until(() -> log.leadership().isLeader());
+        waitUntil(() -> log.leadership().isLeader());
         assertThatThrownBy(single::open).isInstanceOf(JournalInUseException.class);
     }
 
@@ -131,7 +133,7 @@ class SharedLogIT {
             SharedLog leader = logs.start(server.port());
             SharedLogs.write(logs.start(link.port()), "first");
             link.cut();
-            until(() -> {
+            waitUntil(() -> {
                 IntStream.range(0, 500)
                         .mapToObj(i -> leader.propose(put("k" + i, "v".repeat(3000))))
                         .toList()

@@ -2,7 +2,7 @@ package io.quorate.log.shared;
 
 import static io.quorate.log.ReplicatedLogContract.join;
 import static io.quorate.log.ReplicatedLogContract.put;
-import static io.quorate.log.ReplicatedLogContract.until;
+import static io.quorate.log.ReplicatedLogContract.waitUntil;
 
 import com.typesafe.config.ConfigFactory;
 import io.quorate.journal.shared.NodeTable;
@@ -28,20 +28,20 @@ public final class SharedLogs implements AutoCloseable {
     private static final AtomicInteger SCHEMAS = new AtomicInteger();
 
     final String schema = newSchemaName();
-    final List<SharedLog> all = new CopyOnWriteArrayList<>();
+    final List<SharedLog> nodes = new CopyOnWriteArrayList<>();
     final List<SharedLog.Rewind> rewinds = new CopyOnWriteArrayList<>();
 
-    SharedLogs(Consumer<String> root) {
-        grant(root, schema);
+    SharedLogs(Consumer<String> executeAsRoot) {
+        grant(executeAsRoot, schema);
     }
 
     public static String newSchemaName() {
         return "shared" + SCHEMAS.incrementAndGet();
     }
 
-    public static void grant(Consumer<String> root, String schema) {
-        root.accept("CREATE USER IF NOT EXISTS " + USER + "@'%' IDENTIFIED BY '" + PASSWORD + "'");
-        root.accept("GRANT ALL ON " + schema + ".* TO " + USER + "@'%'");
+    public static void grant(Consumer<String> executeAsRoot, String schema) {
+        executeAsRoot.accept("CREATE USER IF NOT EXISTS " + USER + "@'%' IDENTIFIED BY '" + PASSWORD + "'");
+        executeAsRoot.accept("GRANT ALL ON " + schema + ".* TO " + USER + "@'%'");
     }
 
     /** @param overrides keys of the section {@code store.mysql} */
@@ -63,12 +63,12 @@ public final class SharedLogs implements AutoCloseable {
     SharedLog launch(int port, Map<String, ?> overrides) {
         SharedLog log = new SharedLog(
                 settings(port, overrides).mysql(),
-                new NodeTable.Identity(UUID.randomUUID().toString(), "n" + all.size(), "", "test", Formats.CURRENT),
+                new NodeTable.Identity(UUID.randomUUID().toString(), "n" + nodes.size(), "", "test", Formats.CURRENT),
                 Duration.ofMillis(2500),
                 StoreQuota.configured(0),
                 InstantSource.system());
         log.onRewind(rewinds::add);
-        all.add(log);
+        nodes.add(log);
         log.start();
         return log;
     }
@@ -85,11 +85,11 @@ public final class SharedLogs implements AutoCloseable {
     }
 
     /** Waits for a leader and returns its index. */
-    int leader() {
+    int awaitLeaderIndex() {
         AtomicInteger found = new AtomicInteger(-1);
-        until(() -> {
-            IntStream.range(0, all.size())
-                    .filter(i -> all.get(i).leadership().isLeader())
+        waitUntil(() -> {
+            IntStream.range(0, nodes.size())
+                    .filter(i -> nodes.get(i).leadership().isLeader())
                     .forEach(found::set);
             return found.get() >= 0;
         });
@@ -98,17 +98,17 @@ public final class SharedLogs implements AutoCloseable {
 
     /** Retries until the write is acknowledged. */
     static void write(SharedLog log, String key) {
-        until(() -> join(log.propose(put(key, "1"), key).handle((outcome, failure) -> failure == null)));
+        waitUntil(() -> join(log.propose(put(key, "1"), key).handle((outcome, failure) -> failure == null)));
     }
 
     void awaitEqualStates() {
-        until(() -> all.stream()
-                .allMatch(log ->
-                        log.problem().isEmpty() && log.state().equals(all.get(0).state())));
+        waitUntil(() -> nodes.stream()
+                .allMatch(log -> log.problem().isEmpty()
+                        && log.state().equals(nodes.get(0).state())));
     }
 
     @Override
     public void close() {
-        all.stream().map(SharedLog::stop).toList().forEach(ended -> join(ended.exceptionally(failure -> null)));
+        nodes.stream().map(SharedLog::stop).toList().forEach(stopped -> join(stopped.exceptionally(failure -> null)));
     }
 }

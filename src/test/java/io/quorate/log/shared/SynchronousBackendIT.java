@@ -1,6 +1,6 @@
 package io.quorate.log.shared;
 
-import static io.quorate.log.ReplicatedLogContract.until;
+import static io.quorate.log.ReplicatedLogContract.waitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -40,7 +40,7 @@ class SynchronousBackendIT {
             logs.startAll(List.of(server.port(), server.port(), server.port()));
             try (Workload load = new Workload(logs)) {
                 server.pause();
-                until(() -> logs.all.stream()
+                waitUntil(() -> logs.nodes.stream()
                         .allMatch(log ->
                                 log.problem().isPresent() && !log.leadership().isLeader()));
                 server.resume();
@@ -59,17 +59,17 @@ class SynchronousBackendIT {
             try (SharedLogs logs = new SharedLogs(sql -> galera.execute(0, sql))) {
                 logs.startAll(galera.ports);
                 try (Workload load = new Workload(logs)) {
-                    int isolated = logs.leader();
+                    int isolated = logs.awaitLeaderIndex();
                     galera.execute(isolated, "SET GLOBAL wsrep_provider_options = 'gmcast.isolate=1'");
-                    until(() -> logs.leader() != isolated
-                            && logs.all.get(isolated).problem().isPresent());
+                    waitUntil(() -> logs.awaitLeaderIndex() != isolated
+                            && logs.nodes.get(isolated).problem().isPresent());
                     load.awaitProgress();
                     galera.execute(isolated, "SET GLOBAL wsrep_provider_options = 'gmcast.isolate=0'");
-                    until(() -> galera.isSynced(isolated));
+                    waitUntil(() -> galera.isSynced(isolated));
 
-                    int paused = logs.leader();
+                    int paused = logs.awaitLeaderIndex();
                     galera.signal(paused, "STOP");
-                    until(() -> logs.leader() != paused);
+                    waitUntil(() -> logs.awaitLeaderIndex() != paused);
                     load.awaitProgress();
                     galera.signal(paused, "CONT");
                     load.assertNothingLost();
@@ -135,8 +135,8 @@ class SynchronousBackendIT {
                 logs.startAll(List.of(proxy.port, proxy.port, proxy.port));
                 try (Workload load = new Workload(logs)) {
                     members.get(0).pause();
-                    until(() ->
-                            logs.all.stream().noneMatch(log -> log.leadership().isLeader()));
+                    waitUntil(() -> logs.nodes.stream()
+                            .noneMatch(log -> log.leadership().isLeader()));
                     members.get(0).resume();
                     load.awaitProgress();
                     members.get(0).kill();
@@ -170,7 +170,7 @@ class SynchronousBackendIT {
             members.add(member);
             member.execute("START GROUP_REPLICATION USER = 'repl', PASSWORD = 'repl'");
         }
-        until(() -> members.get(0)
+        waitUntil(() -> members.get(0)
                 .queryOne(
                         "SELECT COUNT(*) FROM performance_schema.replication_group_members WHERE member_state = 'ONLINE'")
                 .equals(Optional.of("3")));

@@ -2,7 +2,7 @@ package io.quorate.log.shared;
 
 import static io.quorate.log.ReplicatedLogContract.join;
 import static io.quorate.log.ReplicatedLogContract.put;
-import static io.quorate.log.ReplicatedLogContract.until;
+import static io.quorate.log.ReplicatedLogContract.waitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.log.Leadership;
@@ -35,7 +35,7 @@ final class Workload implements AutoCloseable {
 
     Workload(SharedLogs logs) {
         this.logs = logs;
-        logs.all.forEach(log -> repeat(() -> write(log)));
+        logs.nodes.forEach(log -> repeat(() -> write(log)));
         repeat(this::checkLeaders);
         awaitProgress();
     }
@@ -66,11 +66,11 @@ final class Workload implements AutoCloseable {
 
     /** Once any node knows an epoch, no node may lead in an earlier one. */
     private void checkLeaders() {
-        long newest = logs.all.stream()
+        long newest = logs.nodes.stream()
                 .mapToLong(log -> log.leadership().epoch())
                 .max()
                 .orElseThrow();
-        assertThat(logs.all.stream()
+        assertThat(logs.nodes.stream()
                         .map(SharedLog::leadership)
                         .filter(Leadership::isLeader)
                         .map(Leadership::epoch))
@@ -80,7 +80,7 @@ final class Workload implements AutoCloseable {
 
     void awaitProgress() {
         int before = acknowledged.size();
-        until(() -> acknowledged.size() >= before + 20);
+        waitUntil(() -> acknowledged.size() >= before + 20);
     }
 
     /** Ends the load. All nodes must be able to reach the backend. */
@@ -89,7 +89,7 @@ final class Workload implements AutoCloseable {
         close();
         tasks.forEach(task -> join(task));
         logs.awaitEqualStates();
-        KeyValues stored = logs.all.get(0).state().keyValues();
+        KeyValues stored = logs.nodes.get(0).state().keyValues();
         assertThat(acknowledged).allMatch(key -> stored.get(key).isPresent());
         assertThat(unavailable).noneMatch(key -> stored.get(key).isPresent());
         assertThat(IntStream.rangeClosed(1, keys.get())

@@ -53,10 +53,10 @@ class ErrantGtidsTest {
 
     @Test
     void groupViewChangeTransactionsAreNotErrant() {
-        String own = PRIMARY + ":1-100," + VIEW_CHANGE + ":1-4";
+        String replicaGtids = PRIMARY + ":1-100," + VIEW_CHANGE + ":1-4";
 
-        assertThat(errant(own, PRIMARY + ":1-100", BELOW_PRIMARY)).isEqualTo(VIEW_CHANGE + ":1-4");
-        assertThat(errant(own, PRIMARY + ":1-100", BELOW_PRIMARY.withUuids(Set.of(VIEW_CHANGE))))
+        assertThat(errant(replicaGtids, PRIMARY + ":1-100", BELOW_PRIMARY)).isEqualTo(VIEW_CHANGE + ":1-4");
+        assertThat(errant(replicaGtids, PRIMARY + ":1-100", BELOW_PRIMARY.withUuids(Set.of(VIEW_CHANGE))))
                 .isEmpty();
     }
 
@@ -82,8 +82,8 @@ class ErrantGtidsTest {
         assertThat(errant("0-1-100,7-2-1", "0-1-100", belowServerOne)).isEqualTo("7-2-1");
     }
 
-    private static String errant(String own, String source, Lineage lineage) {
-        return ErrantGtids.of(GtidSet.parse(own), GtidSet.parse(source), lineage)
+    private static String errant(String replicaGtids, String sourceGtids, Lineage lineage) {
+        return ErrantGtids.of(GtidSet.parse(replicaGtids), GtidSet.parse(sourceGtids), lineage)
                 .orElseThrow()
                 .toString();
     }

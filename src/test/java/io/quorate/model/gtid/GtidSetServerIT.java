@@ -52,9 +52,9 @@ class GtidSetServerIT {
     void agreesWithMySql80() throws SQLException {
         try (SandboxServer server = start(ServerDistribution.MYSQL_8_0);
                 Connection connection = server.connect()) {
-            agreesOnRandomSets(connection, false);
-            agreesOnTheLargestNumbers(connection);
-            agreesOnInvalidSets(connection);
+            assertAgreesOnRandomSets(connection, false);
+            assertAgreesOnTheLargestNumbers(connection);
+            assertAgreesOnInvalidSets(connection);
         }
     }
 
@@ -62,10 +62,10 @@ class GtidSetServerIT {
     void agreesWithMySql9OnTaggedSets() throws SQLException {
         try (SandboxServer server = start(ServerDistribution.MYSQL_9);
                 Connection connection = server.connect()) {
-            agreesOnRandomSets(connection, true);
-            agreesOnTheLargestNumbers(connection);
-            agreesOnInvalidSets(connection);
-            printsTaggedTransactionsAsTheServer(connection);
+            assertAgreesOnRandomSets(connection, true);
+            assertAgreesOnTheLargestNumbers(connection);
+            assertAgreesOnInvalidSets(connection);
+            assertPrintsTaggedSetsLikeTheServer(connection);
         }
     }
 
@@ -79,7 +79,7 @@ class GtidSetServerIT {
                 Connection connection = server.connect()) {
             Random random = new Random(seed);
             for (int i = 0; i < CASES_PER_ROUND; i++) {
-                agreesOnPositions(connection, position(random), position(random));
+                assertAgreesOnPositions(connection, randomPosition(random), randomPosition(random));
             }
         }
     }
@@ -89,7 +89,7 @@ class GtidSetServerIT {
         return sandbox.start(distribution);
     }
 
-    private void agreesOnRandomSets(Connection connection, boolean tagged) throws SQLException {
+    private void assertAgreesOnRandomSets(Connection connection, boolean tagged) throws SQLException {
         RandomGtids random = new RandomGtids(new Random(seed), tagged);
         for (int round = 0; round < ROUNDS; round++) {
             List<Pair> pairs = IntStream.range(0, CASES_PER_ROUND)
@@ -99,14 +99,14 @@ class GtidSetServerIT {
         }
     }
 
-    private void agreesOnTheLargestNumbers(Connection connection) throws SQLException {
-        String all = ANY_UUID + ":1-9223372036854775806";
+    private void assertAgreesOnTheLargestNumbers(Connection connection) throws SQLException {
+        String fullRange = ANY_UUID + ":1-9223372036854775806";
         compare(
                 connection,
                 List.of(
-                        new Pair(all, ANY_UUID + ":5:9223372036854775806"),
-                        new Pair(ANY_UUID + ":9223372036854775806", all),
-                        new Pair(all.toUpperCase(Locale.ROOT), " , " + all + " ,")));
+                        new Pair(fullRange, ANY_UUID + ":5:9223372036854775806"),
+                        new Pair(ANY_UUID + ":9223372036854775806", fullRange),
+                        new Pair(fullRange.toUpperCase(Locale.ROOT), " , " + fullRange + " ,")));
     }
 
     /** One statement computes the canonical left set, subset test, difference, intersection and union for all pairs. */
@@ -123,31 +123,31 @@ class GtidSetServerIT {
                 statement.setString(parameter + 2, pair.right());
                 parameter += 3;
             }
-            int answered = 0;
-            try (ResultSet answers = statement.executeQuery()) {
-                while (answers.next()) {
-                    compare(answers);
-                    answered++;
+            int rowCount = 0;
+            try (ResultSet resultSet = statement.executeQuery()) {
+                while (resultSet.next()) {
+                    compare(resultSet);
+                    rowCount++;
                 }
             }
-            assertThat(answered).isEqualTo(pairs.size());
+            assertThat(rowCount).isEqualTo(pairs.size());
         }
     }
 
-    private void compare(ResultSet answer) throws SQLException {
-        String label = "seed %d: [%s] and [%s]".formatted(seed, answer.getString(1), answer.getString(2));
-        OracleGtidSet left = OracleGtidSet.parse(answer.getString(1));
-        OracleGtidSet right = OracleGtidSet.parse(answer.getString(2));
+    private void compare(ResultSet row) throws SQLException {
+        String label = "seed %d: [%s] and [%s]".formatted(seed, row.getString(1), row.getString(2));
+        OracleGtidSet left = OracleGtidSet.parse(row.getString(1));
+        OracleGtidSet right = OracleGtidSet.parse(row.getString(2));
 
-        assertThat(left).as(label).hasToString(answer.getString(3));
-        assertThat(left.contains(right)).as(label).isEqualTo(answer.getBoolean(4));
-        assertThat(left.subtract(right)).as(label).hasToString(answer.getString(5));
-        assertThat(left.intersect(right)).as(label).hasToString(answer.getString(6));
-        assertThat(left.union(right)).as(label).hasToString(answer.getString(7));
+        assertThat(left).as(label).hasToString(row.getString(3));
+        assertThat(left.contains(right)).as(label).isEqualTo(row.getBoolean(4));
+        assertThat(left.subtract(right)).as(label).hasToString(row.getString(5));
+        assertThat(left.intersect(right)).as(label).hasToString(row.getString(6));
+        assertThat(left.union(right)).as(label).hasToString(row.getString(7));
     }
 
     /** The list omits "1-", which MySQL 8.0 accepts as empty and Quorate refuses. No server prints such a set. */
-    private void agreesOnInvalidSets(Connection connection) throws SQLException {
+    private void assertAgreesOnInvalidSets(Connection connection) throws SQLException {
         for (String text : List.of(
                 "x",
                 ANY_UUID + ":0",
@@ -172,7 +172,7 @@ class GtidSetServerIT {
         }
     }
 
-    private static void printsTaggedTransactionsAsTheServer(Connection connection) throws SQLException {
+    private static void assertPrintsTaggedSetsLikeTheServer(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.execute("CREATE DATABASE tagged");
             for (String tag : List.of("zz", "Batch_1", "batch_1", "_a")) {
@@ -190,7 +190,7 @@ class GtidSetServerIT {
     }
 
     /** A position with at most one GTID per domain. Avoids domain 0, which holds the server's own transactions. */
-    private static MariaDbGtidSet position(Random random) {
+    private static MariaDbGtidSet randomPosition(Random random) {
         List<MariaDbGtid> gtids = new ArrayList<>();
         for (int domain = 5; domain <= 7; domain++) {
             if (random.nextInt(3) > 0) {
@@ -200,26 +200,30 @@ class GtidSetServerIT {
         return MariaDbGtidSet.of(gtids);
     }
 
-    private void agreesOnPositions(Connection connection, MariaDbGtidSet own, MariaDbGtidSet other)
-            throws SQLException {
+    private void assertAgreesOnPositions(
+            Connection connection, MariaDbGtidSet replicaPosition, MariaDbGtidSet targetPosition) throws SQLException {
         try (Statement statement = connection.createStatement()) {
-            statement.execute("SET GLOBAL gtid_slave_pos = '" + own + "'");
+            statement.execute("SET GLOBAL gtid_slave_pos = '" + replicaPosition + "'");
         }
-        String label = "seed %d: [%s] and [%s]".formatted(seed, own, other);
+        String label = "seed %d: [%s] and [%s]".formatted(seed, replicaPosition, targetPosition);
         MariaDbGtidSet printed = MariaDbGtidSet.parse(queryOne(connection, "SELECT @@global.gtid_slave_pos"));
-        boolean reached = other.isEmpty()
-                || queryOne(connection, "SELECT MASTER_GTID_WAIT('" + other + "', 0)")
+        boolean reached = targetPosition.isEmpty()
+                || queryOne(connection, "SELECT MASTER_GTID_WAIT('" + targetPosition + "', 0)")
                         .equals("0");
 
-        assertThat(printed).as(label).isEqualTo(own);
+        assertThat(printed).as(label).isEqualTo(replicaPosition);
         // MASTER_GTID_WAIT compares only sequence numbers. Quorate also distinguishes equal numbers from different
         // servers.
-        assertThat(own.contains(other)).as(label).isEqualTo(reached && !hasSameSequenceFromAnotherServer(own, other));
+        assertThat(replicaPosition.contains(targetPosition))
+                .as(label)
+                .isEqualTo(reached && !hasSameSequenceFromAnotherServer(replicaPosition, targetPosition));
     }
 
-    private static boolean hasSameSequenceFromAnotherServer(MariaDbGtidSet own, MariaDbGtidSet other) {
-        return other.lastGtids().stream()
-                .anyMatch(gtid -> own.last(gtid.domain())
+    private static boolean hasSameSequenceFromAnotherServer(
+            MariaDbGtidSet replicaPosition, MariaDbGtidSet targetPosition) {
+        return targetPosition.lastGtids().stream()
+                .anyMatch(gtid -> replicaPosition
+                        .last(gtid.domain())
                         .filter(last -> last.sequence() == gtid.sequence() && last.server() != gtid.server())
                         .isPresent());
     }

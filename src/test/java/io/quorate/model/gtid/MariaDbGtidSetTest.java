@@ -22,7 +22,7 @@ class MariaDbGtidSetTest {
     }
 
     @Test
-    void readsABinaryLogStateWithThePositionLast() {
+    void parsesABinlogStateAndPrintsEachDomainsLatestGtidLast() {
         MariaDbGtidSet state = set("0-1-140,0-2-90,1-1-5");
 
         assertThat(state).hasToString("0-2-90,0-1-140,1-1-5");
@@ -87,7 +87,7 @@ class MariaDbGtidSetTest {
     }
 
     @Test
-    void leavesOutServersByTheirId() {
+    void withoutServersRemovesTheGtidsOfTheGivenServerIds() {
         assertThat(set("0-1-100,0-2-110,1-1-7").withoutServers(Set.of(1L))).hasToString("0-2-110");
     }
 

@@ -31,20 +31,20 @@ class OracleGtidSetLawsTest {
         OracleGtidSet right = OracleGtidSet.parse(b);
         Set<String> leftElements = RandomGtids.elements(a);
         Set<String> rightElements = RandomGtids.elements(b);
-        Set<String> both = new TreeSet<>(leftElements);
-        both.retainAll(rightElements);
-        Set<String> beyond = new TreeSet<>(leftElements);
-        beyond.removeAll(rightElements);
-        Set<String> either = new TreeSet<>(leftElements);
-        either.addAll(rightElements);
+        Set<String> intersection = new TreeSet<>(leftElements);
+        intersection.retainAll(rightElements);
+        Set<String> difference = new TreeSet<>(leftElements);
+        difference.removeAll(rightElements);
+        Set<String> union = new TreeSet<>(leftElements);
+        union.addAll(rightElements);
 
         assertThat(elements(left)).as(label).isEqualTo(leftElements);
-        assertThat(elements(left.intersect(right))).as(label).isEqualTo(both);
-        assertThat(elements(left.subtract(right))).as(label).isEqualTo(beyond);
-        assertThat(elements(left.union(right))).as(label).isEqualTo(either);
+        assertThat(elements(left.intersect(right))).as(label).isEqualTo(intersection);
+        assertThat(elements(left.subtract(right))).as(label).isEqualTo(difference);
+        assertThat(elements(left.union(right))).as(label).isEqualTo(union);
         assertThat(left.contains(right)).as(label).isEqualTo(leftElements.containsAll(rightElements));
         assertThat(left.count()).as(label).isEqualTo(leftElements.size());
-        assertThat(left.countBeyond(right)).as(label).isEqualTo(beyond.size());
+        assertThat(left.countBeyond(right)).as(label).isEqualTo(difference.size());
         assertThat(left.equals(right)).as(label).isEqualTo(leftElements.equals(rightElements));
         assertThat(OracleGtidSet.parse(left.toString()))
                 .as(label)

@@ -18,7 +18,7 @@ class OracleGtidSetTest {
     private static final String C = "f21f5c0d-70e5-11e5-adb2-ecf4bb2262ff";
 
     @Test
-    void readsAndPrintsTheTextOfAServer() {
+    void parsesAndPrintsASetInTheServersFormat() {
         String text = A + ":1-10539,\n" + B + ":1-8935:8984-6124596,\n" + C + ":1-56";
         OracleGtidSet set = set(text);
 
@@ -43,7 +43,7 @@ class OracleGtidSetTest {
     }
 
     @Test
-    void keepsTagsApartAndPrintsThemAfterTheUntagged() {
+    void keepsTagsSeparateAndPrintsUntaggedIntervalsFirst() {
         OracleGtidSet set = set(A + ":tag2:7:MyTag:1-3:1-13," + A + ":mytag:2-4," + A + ":1-13");
 
         assertThat(set).hasToString(A + ":1-13:mytag:1-13:tag2:7");
@@ -54,14 +54,14 @@ class OracleGtidSetTest {
     }
 
     @Test
-    void holdsTheLargestSequence() {
-        OracleGtidSet all = set(A + ":1-9223372036854775806");
+    void supportsTheLargestSequenceNumber() {
+        OracleGtidSet fullRange = set(A + ":1-9223372036854775806");
 
-        assertThat(all.count()).isEqualTo(Long.MAX_VALUE - 1);
-        assertThat(all.union(set(B + ":1-9223372036854775806")).count()).isEqualTo(Long.MAX_VALUE);
-        assertThat(all.subtract(set(A + ":1-9223372036854775805"))).hasToString(A + ":9223372036854775806");
+        assertThat(fullRange.count()).isEqualTo(Long.MAX_VALUE - 1);
+        assertThat(fullRange.union(set(B + ":1-9223372036854775806")).count()).isEqualTo(Long.MAX_VALUE);
+        assertThat(fullRange.subtract(set(A + ":1-9223372036854775805"))).hasToString(A + ":9223372036854775806");
         assertThat(set(A + ":9223372036854775806:1").union(set(A + ":2-9223372036854775805")))
-                .isEqualTo(all);
+                .isEqualTo(fullRange);
     }
 
     @Test
@@ -125,10 +125,13 @@ class OracleGtidSetTest {
             0-1-100                                        | 0
             """)
     void refusesAnInvalidSetAndReportsTheOffset(String text, int position) {
-        GtidSyntaxException refused = catchThrowableOfType(GtidSyntaxException.class, () -> OracleGtidSet.parse(text));
+        GtidSyntaxException exception =
+                catchThrowableOfType(GtidSyntaxException.class, () -> OracleGtidSet.parse(text));
 
-        assertThat(refused.position()).isEqualTo(position);
-        assertThat(refused).hasMessageContaining("character " + (position + 1)).hasMessageContaining("expected");
+        assertThat(exception.position()).isEqualTo(position);
+        assertThat(exception)
+                .hasMessageContaining("character " + (position + 1))
+                .hasMessageContaining("expected");
         assertThat(OracleGtidSet.tryParse(text)).isEmpty();
     }
 

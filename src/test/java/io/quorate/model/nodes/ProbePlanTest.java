@@ -19,13 +19,13 @@ class ProbePlanTest {
 
     @Test
     void serversWithoutADataCenterAreSpreadEvenly() {
-        Map<List<String>, Long> shares = SERVERS.stream()
+        Map<List<String>, Long> serverCountByOwners = SERVERS.stream()
                 .collect(Collectors.groupingBy(server -> PLAN.owners(server, "", false), Collectors.counting()));
-        assertThat(shares.values()).hasSize(3).allMatch(count -> count > 250 && count < 350);
+        assertThat(serverCountByOwners.values()).hasSize(3).allMatch(count -> count > 250 && count < 350);
     }
 
     @Test
-    void theNearestNodesOwnAServer() {
+    void assignsAServerToTheNearestNodes() {
         for (InstanceKey server : SERVERS) {
             assertThat(PLAN.owners(server, "east", false)).singleElement().isIn("a", "b");
             assertThat(PLAN.owners(server, "east", true)).hasSize(2).endsWith("c");
@@ -34,11 +34,11 @@ class ProbePlanTest {
     }
 
     @Test
-    void onlyTheShareOfALostNodeMoves() {
-        ProbePlan without = new ProbePlan(Map.of("a", "east", "b", "east"), 2, 1, Map.of());
+    void reassignsOnlyTheServersOfALostNode() {
+        ProbePlan planWithoutC = new ProbePlan(Map.of("a", "east", "b", "east"), 2, 1, Map.of());
         assertThat(SERVERS)
                 .filteredOn(server -> !PLAN.assigns("c", server, "", false))
                 .isNotEmpty()
-                .allMatch(server -> without.owners(server, "", false).equals(PLAN.owners(server, "", false)));
+                .allMatch(server -> planWithoutC.owners(server, "", false).equals(PLAN.owners(server, "", false)));
     }
 }

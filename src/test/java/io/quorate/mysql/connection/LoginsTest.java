@@ -36,19 +36,19 @@ class LoginsTest {
     private final InstanceKey key = new InstanceKey(HOST.getHostAddress(), listener.getLocalPort());
     private final SocketTransport transport =
             new SocketTransport(key.host(), key.port(), List.of(HOST), 60_000, Optional.empty(), Optional.empty());
-    private final CompletableFuture<Boolean> end = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> testEnded = new CompletableFuture<>();
 
     LoginsTest() throws IOException {}
 
     @AfterEach
     void close() throws IOException {
-        end.complete(true);
+        testEnded.complete(true);
         transport.abort();
         listener.close();
     }
 
     @Test
-    void aSlowDriverIsWaitedFor() {
+    void aSlowDriverDoesNotTimeOutTheLogin() {
         serve(LONG);
         ProbeFailure failure = logIn(new Logins(BRIEF, LONG), () -> {
             pause(TIMEOUT.multipliedBy(3));
@@ -70,17 +70,17 @@ class LoginsTest {
     }
 
     @Test
-    void aSilentServerTimesOut() {
+    void anUnresponsiveServerTimesOut() {
         serve(LONG);
 
-        assertThat(logIn(new Logins(LONG, LONG), this::readForEver).kind()).isEqualTo(ProbeFailure.Kind.TIMEOUT);
+        assertThat(logIn(new Logins(LONG, LONG), this::readForever).kind()).isEqualTo(ProbeFailure.Kind.TIMEOUT);
     }
 
     @Test
     void aServerThatNeverFinishesItsReplyTimesOut() {
         serve(BRIEF);
 
-        assertThat(logIn(new Logins(BRIEF, LONG), this::readForEver).kind()).isEqualTo(ProbeFailure.Kind.TIMEOUT);
+        assertThat(logIn(new Logins(BRIEF, LONG), this::readForever).kind()).isEqualTo(ProbeFailure.Kind.TIMEOUT);
     }
 
     private ProbeFailure logIn(Logins logins, Logins.Handshake handshake) {
@@ -90,7 +90,7 @@ class LoginsTest {
         return SqlErrors.exception(key, error, false).failure();
     }
 
-    private ServerConnection readForEver() throws SQLException {
+    private ServerConnection readForever() throws SQLException {
         try {
             transport.raw().getInputStream().readAllBytes();
         } catch (IOException e) {
@@ -103,7 +103,7 @@ class LoginsTest {
     private void serve(Duration interval) {
         new Thread(() -> {
                     try (Socket client = listener.accept()) {
-                        while (!end.isDone()) {
+                        while (!testEnded.isDone()) {
                             client.getOutputStream().write(1);
                             pause(interval);
                         }
@@ -115,7 +115,8 @@ class LoginsTest {
     }
 
     private void pause(Duration time) {
-        end.copy()
+        testEnded
+                .copy()
                 .completeOnTimeout(false, time.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
     }

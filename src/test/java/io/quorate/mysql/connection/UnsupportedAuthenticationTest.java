@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ProbeFailure;
+import io.quorate.mysql.MySqlFixture;
 import io.quorate.mysql.MySqlSettings;
 import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.ServerLab;
 import io.quorate.mysql.sql.ServerException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -35,10 +35,10 @@ class UnsupportedAuthenticationTest {
             Thread server = new Thread(() -> serve(listener, plugin));
             server.setDaemon(true);
             server.start();
-            MySqlSettings settings = ServerLab.settings()
+            MySqlSettings settings = MySqlFixture.settings()
                     .with(new MySqlSettings.TimeLimits(TIMEOUT, TIMEOUT, TIMEOUT, TIMEOUT, Duration.ZERO));
             try (ServerGateway gateway =
-                    ServerLab.probing(new InstanceKey("127.0.0.1", listener.getLocalPort()), settings)) {
+                    MySqlFixture.probeGateway(new InstanceKey("127.0.0.1", listener.getLocalPort()), settings)) {
                 ProbeFailure failure = catchThrowableOfType(ServerException.class, gateway::probe)
                         .failure();
                 assertThat(failure.kind()).as(failure.message()).isEqualTo(ProbeFailure.Kind.ACCESS_DENIED);

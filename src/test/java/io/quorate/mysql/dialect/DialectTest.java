@@ -127,10 +127,12 @@ class DialectTest {
     @Test
     void usesTheGtidOptionOfEachFlavor() {
         SourceChange oracle = new SourceChange(new InstanceKey("db2", 3306), Positioning.ORACLE_GTID, Optional.empty());
-        SourceChange maria = new SourceChange(new InstanceKey("db2", 3306), Positioning.MARIADB_GTID, Optional.empty());
+        SourceChange mariaDbChange =
+                new SourceChange(new InstanceKey("db2", 3306), Positioning.MARIADB_GTID, Optional.empty());
         assertThat(mysql("5.7.22").change("", oracle)).contains(", MASTER_AUTO_POSITION = 1 FOR CHANNEL");
-        assertThat(mariaDb().change("", maria)).endsWith(", MASTER_USE_GTID = slave_pos");
-        assertThatThrownBy(() -> mysql("5.7.22").change("", maria)).isInstanceOf(IllegalArgumentException.class);
+        assertThat(mariaDb().change("", mariaDbChange)).endsWith(", MASTER_USE_GTID = slave_pos");
+        assertThatThrownBy(() -> mysql("5.7.22").change("", mariaDbChange))
+                .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> mariaDb().change("", oracle)).isInstanceOf(IllegalArgumentException.class);
     }
 

@@ -17,10 +17,10 @@ class MariaDbPositionTest {
             0-1-9       | 0-2-9        | 0-2-9        | false
             0-1-0,1-1-4 | 0-2-10,1-1-4 | 0-2-10,1-1-4 | false
             """)
-    void everyDomainKeepsItsLaterPosition(String replicated, String logged, String merged, boolean isLogBehind)
-            throws SQLException {
-        MariaDbPosition.Positions positions =
-                new MariaDbPosition.Positions(MariaDbPosition.parse(replicated), MariaDbPosition.parse(logged), true);
+    void everyDomainKeepsItsLaterPosition(
+            String replicaPosition, String binlogPosition, String merged, boolean isLogBehind) throws SQLException {
+        MariaDbPosition.Positions positions = new MariaDbPosition.Positions(
+                MariaDbPosition.parse(replicaPosition), MariaDbPosition.parse(binlogPosition), true);
         assertThat(positions.merged()).hasToString(merged);
         assertThat(positions.isLogBehind()).isEqualTo(isLogBehind);
     }

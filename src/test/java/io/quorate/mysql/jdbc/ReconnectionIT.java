@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Secret;
 import io.quorate.mysql.Accounts;
+import io.quorate.mysql.MySqlFixture;
 import io.quorate.mysql.MySqlSettings;
 import io.quorate.mysql.ReplicationThreads;
 import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.ServerLab;
 import io.quorate.mysql.connection.ConnectionFactory;
 import io.quorate.mysql.connection.ServerConnection;
 import io.quorate.mysql.connection.TlsContext;
@@ -37,21 +37,21 @@ class ReconnectionIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @SuppressWarnings("NullAway.Init") // set before the first test
-    private ServerLab lab;
+    private MySqlFixture fixture;
 
     @BeforeAll
     void open() {
-        lab = new ServerLab();
+        fixture = new MySqlFixture();
     }
 
     @AfterAll
     void close() {
-        lab.close();
+        fixture.close();
     }
 
     private SandboxTopology start(ServerDistribution distribution) {
-        lab.require(distribution);
-        return lab.sandbox().topology(distribution).replicas(1).start();
+        fixture.assumeAvailable(distribution);
+        return fixture.sandbox().topology(distribution).replicas(1).start();
     }
 
     @ParameterizedTest
@@ -80,7 +80,7 @@ class ReconnectionIT {
     void restoresANetTimeoutThatACrashedNodeLeftLowered() throws Exception {
         try (SandboxTopology servers = start(ServerDistribution.MYSQL_8_0)) {
             SandboxServer replica = servers.server("replica1");
-            MySqlSettings settings = ServerLab.settings();
+            MySqlSettings settings = MySqlFixture.settings();
             ConnectionFactory connectionFactory = new ConnectionFactory(
                     settings,
                     key -> List.of(new Accounts.Account(settings.user(), settings.password())),
@@ -90,7 +90,7 @@ class ReconnectionIT {
                     connectionFactory.open(replica.key(), TIMEOUT, Deadline.in(TIMEOUT), pending -> {});
             crashed.query(NetTimeoutOverride.assignment("1"));
             crashed.close();
-            try (ServerGateway gateway = ServerLab.operating(replica.key())) {
+            try (ServerGateway gateway = MySqlFixture.operationsGateway(replica.key())) {
                 assertThat(gateway.reconnectReplication("", CONNECT_TIMEOUT)).isTrue();
             }
             assertThat(replica.queryOne("SELECT @@global.slave_net_timeout")).contains("60");
@@ -104,7 +104,7 @@ class ReconnectionIT {
             SandboxServer replica = servers.server("replica1");
             for (String seconds : List.of("47", "4", "9", "1")) {
                 replica.execute("SET GLOBAL slave_net_timeout = " + seconds);
-                try (ServerGateway gateway = ServerLab.operating(replica.key())) {
+                try (ServerGateway gateway = MySqlFixture.operationsGateway(replica.key())) {
                     assertThat(gateway.reconnectReplication("", CONNECT_TIMEOUT))
                             .isTrue();
                 }
@@ -123,7 +123,7 @@ class ReconnectionIT {
     void aReplicaStartedWithAShortTimeoutDetectsAHungSource(ServerDistribution distribution) throws Exception {
         try (SandboxTopology servers = start(distribution)) {
             SandboxServer replica = servers.server("replica1");
-            try (ServerGateway gateway = ServerLab.operating(replica.key())) {
+            try (ServerGateway gateway = MySqlFixture.operationsGateway(replica.key())) {
                 gateway.stopReplication("", ReplicationThreads.BOTH);
                 servers.primary().pause();
                 gateway.startReplicationWithShortTimeout("");
@@ -144,7 +144,7 @@ class ReconnectionIT {
 
     @Test
     void aProbeRestoresTheNetTimeoutAfterAnInterruptedCall() throws Exception {
-        JdbcServerGateways gateways = new JdbcServerGateways(ServerLab.settings(), InstantSource.system());
+        JdbcServerGateways gateways = new JdbcServerGateways(MySqlFixture.settings(), InstantSource.system());
         try (SandboxTopology servers = start(ServerDistribution.MARIADB_11_4)) {
             SandboxServer replica = servers.server("replica1");
             String netTimeoutQuery = "SELECT @@global.slave_net_timeout";

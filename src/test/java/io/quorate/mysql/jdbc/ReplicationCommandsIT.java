@@ -9,9 +9,9 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ThreadState;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.mysql.MySqlFixture;
 import io.quorate.mysql.ReplicationThreads;
 import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.ServerLab;
 import io.quorate.mysql.SourceChange;
 import io.quorate.mysql.SourceChange.Positioning;
 import io.quorate.mysql.dialect.Dialect;
@@ -37,49 +37,49 @@ class ReplicationCommandsIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @SuppressWarnings("NullAway.Init") // set before the first test
-    private ServerLab lab;
+    private MySqlFixture fixture;
 
     @BeforeAll
     void open() {
-        lab = new ServerLab();
+        fixture = new MySqlFixture();
     }
 
     @AfterAll
     void close() {
-        lab.close();
+        fixture.close();
     }
 
     @ParameterizedTest
     @EnumSource
-    void operatesOnReplicas(ServerDistribution distribution) throws Exception {
-        lab.require(distribution);
+    void replicationCommandsWorkOnEachServerVersion(ServerDistribution distribution) throws Exception {
+        fixture.assumeAvailable(distribution);
         try (SandboxTopology topology =
-                        lab.sandbox().topology(distribution).replicas(2).start();
-                ServerGateway sibling =
-                        ServerLab.operating(topology.server("replica1").key());
-                ServerGateway replica =
-                        ServerLab.operating(topology.server("replica2").key())) {
+                        fixture.sandbox().topology(distribution).replicas(2).start();
+                ServerGateway sibling = MySqlFixture.operationsGateway(
+                        topology.server("replica1").key());
+                ServerGateway replica = MySqlFixture.operationsGateway(
+                        topology.server("replica2").key())) {
             topology.primary().execute("CREATE DATABASE work", "CREATE TABLE work.t (id INT PRIMARY KEY)");
-            disconnectsClientsButNotReplicas(topology, replica);
-            stopsAndStartsThreads(replica);
-            waitsForRelayLogs(topology, replica);
-            waitsForTransactions(topology, replica, distribution);
-            movesBelowAnotherSource(topology, sibling, replica);
-            movesByCoordinates(topology, replica, distribution);
-            escapesHostNames(replica);
-            switchesReadOnly(replica, distribution);
-            controlsChannelsSeparately(topology, sibling, replica, distribution);
-            resetsReplication(replica);
+            assertDisconnectsClientsButNotReplicas(topology, replica);
+            assertStopsAndStartsThreads(replica);
+            assertWaitsForRelayLogs(topology, replica);
+            assertWaitsForTransactions(topology, replica, distribution);
+            assertMovesBelowAnotherSource(topology, sibling, replica);
+            assertMovesByCoordinates(topology, replica, distribution);
+            assertEscapesHostNames(replica);
+            assertSwitchesReadOnly(replica, distribution);
+            assertControlsChannelsSeparately(topology, sibling, replica, distribution);
+            assertResetsReplication(replica);
         }
     }
 
-    private static void disconnectsClientsButNotReplicas(SandboxTopology topology, ServerGateway replica)
+    private static void assertDisconnectsClientsButNotReplicas(SandboxTopology topology, ServerGateway replica)
             throws Exception {
         SandboxServer primary = topology.primary();
         primary.execute("CREATE USER app IDENTIFIED BY 'secret'");
         String url = "jdbc:mysql://127.0.0.1:" + primary.port() + "/?sslMode=DISABLED&allowPublicKeyRetrieval=true";
         try (Connection client = DriverManager.getConnection(url, "app", "secret");
-                ServerGateway gateway = ServerLab.operating(primary.key())) {
+                ServerGateway gateway = MySqlFixture.operationsGateway(primary.key())) {
             assertThat(client.isValid(5)).isTrue();
             assertThat(gateway.clients().disconnect()).isPositive();
             Awaitility.await().atMost(TIMEOUT).until(() -> !client.isValid(5));
@@ -87,7 +87,7 @@ class ReplicationCommandsIT {
         assertThat(channel(replica).isReplicating()).isTrue();
     }
 
-    private static void stopsAndStartsThreads(ServerGateway replica) throws ServerException {
+    private static void assertStopsAndStartsThreads(ServerGateway replica) throws ServerException {
         replica.stopReplication("", ReplicationThreads.IO);
         assertThat(channel(replica).ioThread()).isEqualTo(ThreadState.STOPPED);
         assertThat(channel(replica).sqlThread()).isEqualTo(ThreadState.RUNNING);
@@ -98,15 +98,17 @@ class ReplicationCommandsIT {
         awaitReplicating(replica);
     }
 
-    private static void waitsForRelayLogs(SandboxTopology topology, ServerGateway replica) throws ServerException {
+    private static void assertWaitsForRelayLogs(SandboxTopology topology, ServerGateway replica)
+            throws ServerException {
         replica.stopReplication("", ReplicationThreads.SQL);
         topology.primary().execute("INSERT INTO work.t VALUES (1)");
-        GtidSet wanted = executed(topology.primary());
+        GtidSet primaryGtids = executed(topology.primary());
         Awaitility.await()
                 .atMost(TIMEOUT)
                 .until(() -> channel(replica)
                         .retrievedGtids()
-                        .map(set -> set.contains(wanted) || wanted.subtract(set).count() < wanted.count())
+                        .map(set -> set.contains(primaryGtids)
+                                || primaryGtids.subtract(set).count() < primaryGtids.count())
                         .orElse(false));
         assertThat(replica.awaitRelayLogsApplied("", TIMEOUT)).isFalse();
         replica.startReplication("", ReplicationThreads.SQL);
@@ -117,21 +119,21 @@ class ReplicationCommandsIT {
         awaitReplicating(replica);
     }
 
-    private static void waitsForTransactions(
+    private static void assertWaitsForTransactions(
             SandboxTopology topology, ServerGateway replica, ServerDistribution distribution) throws ServerException {
         topology.primary().execute("INSERT INTO work.t VALUES (2)");
         assertThat(replica.awaitExecuted(executed(topology.primary()), TIMEOUT)).isTrue();
-        GtidSet never = GtidSet.parse(
+        GtidSet futureGtids = GtidSet.parse(
                 distribution.isMariaDb()
                         ? "0-1-1000000"
                         : topology.primary().queryOne("SELECT @@server_uuid").orElseThrow() + ":1-1000000");
         long before = System.nanoTime();
-        assertThat(replica.awaitExecuted(never, Duration.ofMillis(300))).isFalse();
+        assertThat(replica.awaitExecuted(futureGtids, Duration.ofMillis(300))).isFalse();
         assertThat(Duration.ofNanos(System.nanoTime() - before)).isBetween(Duration.ofMillis(250), TIMEOUT);
     }
 
-    private static void movesBelowAnotherSource(SandboxTopology topology, ServerGateway sibling, ServerGateway replica)
-            throws ServerException {
+    private static void assertMovesBelowAnotherSource(
+            SandboxTopology topology, ServerGateway sibling, ServerGateway replica) throws ServerException {
         ReplicationChannel before = channel(replica);
         replica.stopReplication("", ReplicationThreads.BOTH);
         replica.changeSource("", new SourceChange(sibling.key(), Positioning.UNCHANGED, Optional.empty()));
@@ -146,7 +148,7 @@ class ReplicationCommandsIT {
         assertThat(replica.awaitExecuted(executed(topology.primary()), TIMEOUT)).isTrue();
     }
 
-    private static void movesByCoordinates(
+    private static void assertMovesByCoordinates(
             SandboxTopology topology, ServerGateway replica, ServerDistribution distribution) throws ServerException {
         SandboxServer primary = topology.primary();
         replica.stopReplication("", ReplicationThreads.BOTH);
@@ -158,7 +160,7 @@ class ReplicationCommandsIT {
         primary.execute("INSERT INTO work.t VALUES (4)");
         assertThat(replica.awaitExecuted(executed(primary), TIMEOUT)).isTrue();
         assertThat(replica.awaitRelayLogsApplied("", TIMEOUT)).isTrue();
-        waitsForAPosition(topology, replica);
+        assertWaitsForAPosition(topology, replica);
 
         replica.stopReplication("", ReplicationThreads.BOTH);
         Positioning gtid = distribution.isMariaDb() ? Positioning.MARIADB_GTID : Positioning.ORACLE_GTID;
@@ -166,22 +168,25 @@ class ReplicationCommandsIT {
         replica.startReplication("", ReplicationThreads.BOTH);
         awaitReplicating(replica);
         assertThat(channel(replica).usesGtid()).isTrue();
-        Positioning foreign = distribution.isMariaDb() ? Positioning.ORACLE_GTID : Positioning.MARIADB_GTID;
-        assertThatThrownBy(() -> replica.changeSource("", new SourceChange(primary.key(), foreign, Optional.empty())))
+        Positioning otherFlavorsGtid = distribution.isMariaDb() ? Positioning.ORACLE_GTID : Positioning.MARIADB_GTID;
+        assertThatThrownBy(() ->
+                        replica.changeSource("", new SourceChange(primary.key(), otherFlavorsGtid, Optional.empty())))
                 .isInstanceOf(ServerException.class);
     }
 
-    private static void waitsForAPosition(SandboxTopology topology, ServerGateway replica) throws ServerException {
+    private static void assertWaitsForAPosition(SandboxTopology topology, ServerGateway replica)
+            throws ServerException {
         BinlogCoordinates read = channel(replica).readCoordinates();
         SandboxServer server = topology.server("replica2");
         Dialect dialect = Dialect.of(probe(server).version());
-        String there = dialect.awaitPosition("", read.file(), read.position(), Duration.ofSeconds(5));
-        assertThat(server.queryOne(there)).get().matches(answer -> Long.parseLong(answer) >= 0);
-        String beyond = dialect.awaitPosition("", read.file(), read.position() + 1_000_000, Duration.ofMillis(300));
-        assertThat(server.queryOne(beyond)).contains("-1");
+        String waitForReachedPosition = dialect.awaitPosition("", read.file(), read.position(), Duration.ofSeconds(5));
+        assertThat(server.queryOne(waitForReachedPosition)).get().matches(answer -> Long.parseLong(answer) >= 0);
+        String waitForFuturePosition =
+                dialect.awaitPosition("", read.file(), read.position() + 1_000_000, Duration.ofMillis(300));
+        assertThat(server.queryOne(waitForFuturePosition)).contains("-1");
     }
 
-    private static void escapesHostNames(ServerGateway replica) throws ServerException {
+    private static void assertEscapesHostNames(ServerGateway replica) throws ServerException {
         InstanceKey source = channel(replica).source();
         replica.stopReplication("", ReplicationThreads.BOTH);
         InstanceKey withQuote = new InstanceKey("x', MASTER_PORT = 1 -- ", source.port());
@@ -189,9 +194,9 @@ class ReplicationCommandsIT {
         assertThat(channel(replica).source().host().trim())
                 .isEqualTo(withQuote.host().trim());
         assertThat(channel(replica).source().port()).isEqualTo(source.port());
-        InstanceKey broken = new InstanceKey("x\\' OR", source.port());
-        assertThatThrownBy(() ->
-                        replica.changeSource("", new SourceChange(broken, Positioning.UNCHANGED, Optional.empty())))
+        InstanceKey withBackslash = new InstanceKey("x\\' OR", source.port());
+        assertThatThrownBy(() -> replica.changeSource(
+                        "", new SourceChange(withBackslash, Positioning.UNCHANGED, Optional.empty())))
                 .isInstanceOf(ServerException.class);
         replica.changeSource("", new SourceChange(source.detached(), Positioning.UNCHANGED, Optional.empty()));
         assertThat(channel(replica).source()).isEqualTo(source.detached());
@@ -200,9 +205,9 @@ class ReplicationCommandsIT {
         awaitReplicating(replica);
     }
 
-    private static void switchesReadOnly(ServerGateway replica, ServerDistribution distribution)
+    private static void assertSwitchesReadOnly(ServerGateway replica, ServerDistribution distribution)
             throws ServerException {
-        boolean hasSuper = !distribution.isMariaDb();
+        boolean hasSuperReadOnly = !distribution.isMariaDb();
         replica.setReadOnly(false, true, Duration.ofSeconds(7));
         assertThat(replica.readStatus().isReadOnly()).isFalse();
         assertThat(replica.readStatus().isSuperReadOnly()).isFalse();
@@ -210,10 +215,10 @@ class ReplicationCommandsIT {
         assertThat(replica.readStatus().isReadOnly()).isTrue();
         assertThat(replica.readStatus().isSuperReadOnly()).isFalse();
         replica.setReadOnly(true, true, Duration.ofSeconds(7));
-        assertThat(replica.readStatus().isSuperReadOnly()).isEqualTo(hasSuper);
+        assertThat(replica.readStatus().isSuperReadOnly()).isEqualTo(hasSuperReadOnly);
     }
 
-    private static void controlsChannelsSeparately(
+    private static void assertControlsChannelsSeparately(
             SandboxTopology topology, ServerGateway sibling, ServerGateway replica, ServerDistribution distribution)
             throws ServerException {
         SandboxServer server = topology.server("replica2");
@@ -245,7 +250,7 @@ class ReplicationCommandsIT {
         assertThat(replica.readStatus().channels()).hasSize(1);
     }
 
-    private static void resetsReplication(ServerGateway replica) throws ServerException {
+    private static void assertResetsReplication(ServerGateway replica) throws ServerException {
         replica.stopReplication("", ReplicationThreads.BOTH);
         replica.resetReplication("");
         assertThat(replica.readStatus().channels()).isEmpty();
@@ -277,7 +282,7 @@ class ReplicationCommandsIT {
     }
 
     private static Instance probe(SandboxServer server) throws ServerException {
-        try (ServerGateway gateway = ServerLab.probing(server.key())) {
+        try (ServerGateway gateway = MySqlFixture.probeGateway(server.key())) {
             return gateway.probe();
         }
     }

@@ -20,12 +20,12 @@ import org.junit.jupiter.api.Test;
 
 class ReplicationCommandsTest {
 
-    private static final GtidSet SET = GtidSet.parse("230ea8ea-81e3-11e4-972a-e25ec4bd140a:1-5");
+    private static final GtidSet GTIDS = GtidSet.parse("230ea8ea-81e3-11e4-972a-e25ec4bd140a:1-5");
 
     private final ProbeScript script = new ProbeScript(new InstanceKey("db1", 3306), MySqlSettings.Probing.DEFAULT);
     private final ReplicationCommands commands = new ReplicationCommands(script);
 
-    private static List<String> last(FakeSession session) {
+    private static List<String> lastBatch(FakeSession session) {
         return session.sent.get(session.sent.size() - 1);
     }
 
@@ -34,11 +34,11 @@ class ReplicationCommandsTest {
         FakeSession session =
                 FakeSession.of("8.0.31").fails("STOP REPLICA", 1064).fails("START REPLICA", 1064);
         commands.run(session, dialect -> dialect.stop("", ReplicationThreads.BOTH));
-        assertThat(last(session)).containsExactly("STOP SLAVE FOR CHANNEL ''");
+        assertThat(lastBatch(session)).containsExactly("STOP SLAVE FOR CHANNEL ''");
         int before = session.sent.size();
         commands.run(session, dialect -> dialect.start("", ReplicationThreads.BOTH));
         assertThat(session.sent).hasSize(before + 1);
-        assertThat(last(session)).containsExactly("START SLAVE FOR CHANNEL ''");
+        assertThat(lastBatch(session)).containsExactly("START SLAVE FOR CHANNEL ''");
     }
 
     @Test
@@ -54,22 +54,22 @@ class ReplicationCommandsTest {
         FakeSession session = FakeSession.of("8.0.31").fails("START REPLICA", 1200);
         assertThatThrownBy(() -> commands.run(session, dialect -> dialect.start("", ReplicationThreads.BOTH)))
                 .isInstanceOf(SQLException.class);
-        assertThat(last(session).get(0)).startsWith("START REPLICA");
+        assertThat(lastBatch(session).get(0)).startsWith("START REPLICA");
     }
 
     @Test
     void setsReadOnlyWithOneStatementUnderALockWaitTimeout() throws SQLException {
         FakeSession session = FakeSession.of("8.0.31", "read_only", "super_read_only");
         commands.setReadOnly(session, false, true, Duration.ofSeconds(7));
-        assertThat(last(session)).containsExactly("SET GLOBAL super_read_only = 0", "SET GLOBAL read_only = 0");
+        assertThat(lastBatch(session)).containsExactly("SET GLOBAL super_read_only = 0", "SET GLOBAL read_only = 0");
         commands.setReadOnly(session, true, true, Duration.ofSeconds(7));
-        assertThat(last(session))
+        assertThat(lastBatch(session))
                 .containsExactly(
                         "SET SESSION lock_wait_timeout = 7",
                         "SET GLOBAL super_read_only = 1",
                         "SET SESSION lock_wait_timeout = DEFAULT");
         commands.setReadOnly(session, true, false, Duration.ofSeconds(7));
-        assertThat(last(session))
+        assertThat(lastBatch(session))
                 .containsExactly(
                         "SET SESSION lock_wait_timeout = 7",
                         "SET GLOBAL read_only = 1",
@@ -80,9 +80,9 @@ class ReplicationCommandsTest {
     void omitsSuperReadOnlyOnMariaDb() throws SQLException {
         FakeSession session = FakeSession.of("11.4.5-MariaDB", "read_only");
         commands.setReadOnly(session, false, true, Duration.ofSeconds(7));
-        assertThat(last(session)).containsExactly("SET GLOBAL read_only = 0");
+        assertThat(lastBatch(session)).containsExactly("SET GLOBAL read_only = 0");
         commands.setReadOnly(session, true, true, Duration.ofSeconds(7));
-        assertThat(last(session))
+        assertThat(lastBatch(session))
                 .containsExactly(
                         "SET SESSION lock_wait_timeout = 7",
                         "SET GLOBAL read_only = 1",
@@ -95,7 +95,7 @@ class ReplicationCommandsTest {
         script.loadProfile(session);
         session.hasVariables("read_only", "rpl_semi_sync_source_enabled");
         commands.setSemiSyncEnabled(session, ServerProfile::semiSyncSourceVariable, true);
-        assertThat(last(session)).containsExactly("SET GLOBAL rpl_semi_sync_source_enabled = 1");
+        assertThat(lastBatch(session)).containsExactly("SET GLOBAL rpl_semi_sync_source_enabled = 1");
         assertThatThrownBy(() -> commands.setSemiSyncEnabled(session, ServerProfile::semiSyncReplicaVariable, true))
                 .isInstanceOfSatisfying(
                         SQLException.class, e -> assertThat(e.getErrorCode()).isEqualTo(1193))
@@ -120,7 +120,7 @@ class ReplicationCommandsTest {
     }
 
     @Test
-    void theHeartbeatOutlivesAChangeOfSource() throws SQLException {
+    void keepsTheHeartbeatPeriodWhenTheSourceChanges() throws SQLException {
         FakeSession session = FakeSession.of("8.0.31")
                 .answers(
                         "SELECT channel_name, heartbeat_interval",
@@ -135,7 +135,7 @@ class ReplicationCommandsTest {
     }
 
     @Test
-    void theHeartbeatOutlivesAChangeOfSourceOnMariaDb() throws SQLException {
+    void keepsTheHeartbeatPeriodWhenTheSourceChangesOnMariaDb() throws SQLException {
         FakeSession session = FakeSession.of("11.4.5-MariaDB")
                 .answers("SHOW ALL SLAVES STATUS", Row.of("Connection_name", "", "Slave_heartbeat_period", "11.000"));
         assertThat(changeSourceSql(session, SourceChange.Positioning.MARIADB_GTID))
@@ -145,9 +145,10 @@ class ReplicationCommandsTest {
     @Test
     void waitsForGtidsInSlicesUntilExecutedOrTimedOut() throws SQLException {
         FakeSession session = FakeSession.of("8.0.31").answers("SELECT WAIT_FOR", Row.of("w", "0"));
-        assertThat(commands.awaitExecuted(session, SET, Duration.ofMinutes(5))).isTrue();
-        assertThat(last(session).get(0)).endsWith(", 2.000)");
+        assertThat(commands.awaitExecuted(session, GTIDS, Duration.ofMinutes(5)))
+                .isTrue();
+        assertThat(lastBatch(session).get(0)).endsWith(", 2.000)");
         session.answers("SELECT WAIT_FOR", Row.of("w", "1"));
-        assertThat(commands.awaitExecuted(session, SET, Duration.ofMillis(1))).isFalse();
+        assertThat(commands.awaitExecuted(session, GTIDS, Duration.ofMillis(1))).isFalse();
     }
 }

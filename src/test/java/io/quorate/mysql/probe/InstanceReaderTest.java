@@ -32,8 +32,8 @@ class InstanceReaderTest {
     private final InstanceReader reader = new InstanceReader(MySqlSettings.Probing.DEFAULT, host -> host);
 
     private static ProbeRows probeRows(
-            ServerVersion version, Map<ProbeQuery, List<Row>> answers, Map<UserQuery, String> user) {
-        return new ProbeRows(version, answers, user, Duration.ofSeconds(9), false);
+            ServerVersion version, Map<ProbeQuery, List<Row>> answers, Map<UserQuery, String> userQueryResults) {
+        return new ProbeRows(version, answers, userQueryResults, Duration.ofSeconds(9), false);
     }
 
     private Instance read(ServerVersion version, Row variables) {

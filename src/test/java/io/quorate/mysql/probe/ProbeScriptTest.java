@@ -51,20 +51,20 @@ class ProbeScriptTest {
         "UPTIME, SHOW GLOBAL STATUS LIKE 'Uptime, 1317",
         "CREDENTIALS, SELECT user_name, 1205"
     })
-    void reportsAFailedQueryUntilItSucceedsAgain(ProbeQuery part, String statement, int error) throws SQLException {
+    void reportsAFailedQueryUntilItSucceedsAgain(ProbeQuery query, String statement, int error) throws SQLException {
         session.fails(statement, error);
         ProbeRows failed = script.run(session);
-        assertThat(failed.hasResult(part)).isFalse();
+        assertThat(failed.hasResult(query)).isFalse();
         assertThat(failed.hasResult(ProbeQuery.DUMP_THREADS)).isTrue();
-        assertThat(failed.errors()).containsOnlyKeys(part.description());
+        assertThat(failed.errors()).containsOnlyKeys(query.description());
 
         session.sent.clear();
-        assertThat(script.run(session).errors()).containsOnlyKeys(part.description());
+        assertThat(script.run(session).errors()).containsOnlyKeys(query.description());
         assertThat(session.sent).as("the batch, then the failed statement").hasSize(2);
 
         session.answers(statement, Row.of("value", "1"));
         ProbeRows recovered = script.run(session);
-        assertThat(recovered.rows(part)).hasSize(1);
+        assertThat(recovered.rows(query)).hasSize(1);
         assertThat(recovered.errors()).isEmpty();
     }
 
@@ -145,19 +145,19 @@ class ProbeScriptTest {
     void detectsABinlogServerWhenDetectionIsEnabled() throws SQLException {
         MySqlSettings.Probing detectsBinlogServers =
                 new MySqlSettings.Probing(Map.of(), false, Optional.empty(), Optional.empty(), Optional.empty());
-        FakeSession relay = new FakeSession()
+        FakeSession binlogServer = new FakeSession()
                 .answers(
                         "SHOW VARIABLES LIKE 'maxscale%'",
                         Row.of("Variable_name", "MAXSCALE_VERSION", "Value", "1.4.3"));
         assertThat(new ProbeScript(KEY, detectsBinlogServers)
-                        .run(relay)
+                        .run(binlogServer)
                         .version()
                         .isBinlogServer())
                 .isTrue();
     }
 
     @Test
-    void aBinaryLogBlockedWithoutSemiSyncFailsTheProbeAndIsNotQueriedAgain() {
+    void theProbeTimesOutIfTheBinlogStatusQueryIsStillBlockedWithoutSemiSync() {
         session.blocked.add("SHOW MASTER STATUS");
         assertThatThrownBy(() -> script.run(session))
                 .isInstanceOfSatisfying(

@@ -14,14 +14,14 @@ class ReplicaFinderTest {
 
     private final ReplicaFinder finder = new ReplicaFinder(host -> host, 3306);
 
-    private static List<Row> listed(String... hostsAndPorts) {
+    private static List<Row> replicaList(String... hostsAndPorts) {
         return Stream.of(hostsAndPorts)
                 .map(text -> text.split("/", -1))
                 .map(parts -> Row.of("Host", parts[0], "Port", parts[1]))
                 .toList();
     }
 
-    private static List<Row> threads(String... clients) {
+    private static List<Row> dumpThreads(String... clients) {
         return Stream.of(clients).map(client -> Row.of("host", client)).toList();
     }
 
@@ -32,41 +32,44 @@ class ReplicaFinderTest {
     @Test
     void usesTheReplicaListWhenEveryEntryHasAHost() {
         assertThat(finder.find(
-                        listed("db2/3306", "db2/3307"),
+                        replicaList("db2/3306", "db2/3307"),
                         true,
-                        threads("10.0.0.2:50001", "10.0.0.2:50002", "10.0.0.9:1")))
+                        dumpThreads("10.0.0.2:50001", "10.0.0.2:50002", "10.0.0.9:1")))
                 .containsExactly(key("db2", 3306), key("db2", 3307));
     }
 
     @Test
     void combinesADumpThreadsHostWithTheListedPort() {
-        assertThat(finder.find(listed("10.0.0.2/3306", "/3310"), true, threads("10.0.0.2:50001", "10.0.0.3:50002")))
+        assertThat(finder.find(
+                        replicaList("10.0.0.2/3306", "/3310"), true, dumpThreads("10.0.0.2:50001", "10.0.0.3:50002")))
                 .containsExactly(key("10.0.0.2", 3306), key("10.0.0.3", 3310));
     }
 
     @Test
     void assumesTheSourcesPortWhenTheListIsAmbiguous() {
-        assertThat(finder.find(listed("/3310", "/3311"), true, threads("10.0.0.2:50001", "10.0.0.3:50002")))
+        assertThat(finder.find(replicaList("/3310", "/3311"), true, dumpThreads("10.0.0.2:50001", "10.0.0.3:50002")))
                 .containsExactly(key("10.0.0.2", 3306), key("10.0.0.3", 3306));
-        assertThat(finder.find(listed("/0"), true, threads("10.0.0.2:50001"))).containsExactly(key("10.0.0.2", 3306));
+        assertThat(finder.find(replicaList("/0"), true, dumpThreads("10.0.0.2:50001")))
+                .containsExactly(key("10.0.0.2", 3306));
     }
 
     @Test
     void usesDumpThreadsWhenTheListCannotBeRead() {
-        assertThat(finder.find(List.of(), false, threads("db2:50001", "[fe80::1]:50002", "fe80::2:50003")))
+        assertThat(finder.find(List.of(), false, dumpThreads("db2:50001", "[fe80::1]:50002", "fe80::2:50003")))
                 .containsExactly(key("db2", 3306), key("fe80::1", 3306), key("fe80::2", 3306));
     }
 
     @Test
     void ignoresBinlogReadersThatAreNotReplicas() {
-        assertThat(finder.find(listed(), true, threads("backup:50001"))).isEmpty();
+        assertThat(finder.find(replicaList(), true, dumpThreads("backup:50001")))
+                .isEmpty();
     }
 
     @Test
     void aCdcReaderDoesNotHideAReplicaWithoutReportHost() {
-        assertThat(finder.find(listed("cdc/3306", "/3310"), true, threads("cdc:1", "db3:1")))
+        assertThat(finder.find(replicaList("cdc/3306", "/3310"), true, dumpThreads("cdc:1", "db3:1")))
                 .contains(key("db3", 3310));
-        assertThat(finder.find(listed("cdc/0", "/3310"), true, threads("cdc:1", "db3:1")))
+        assertThat(finder.find(replicaList("cdc/0", "/3310"), true, dumpThreads("cdc:1", "db3:1")))
                 .contains(key("db3", 3310));
     }
 

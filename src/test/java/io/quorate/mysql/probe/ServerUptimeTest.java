@@ -19,34 +19,34 @@ class ServerUptimeTest {
     private static final InstanceKey KEY = new InstanceKey("db1", 3306);
 
     private static final Duration DAY = Duration.ofDays(1);
-    private static final Duration SLACK = Duration.ofMinutes(10);
+    private static final Duration TOLERANCE = Duration.ofMinutes(10);
 
-    private final Map<InstanceKey, Long> starts = new HashMap<>();
-    private final ServerUptime uptime = new ServerUptime(KEY, starts);
+    private final Map<InstanceKey, Long> startTimes = new HashMap<>();
+    private final ServerUptime uptime = new ServerUptime(KEY, startTimes);
 
     @ParameterizedTest
     @ValueSource(longs = {-7200, 7200})
     void aClockStepDoesNotChangeTheUptimeWithinAConnection(long step) {
         uptime.reported(DAY.toSeconds());
         uptime.reported(DAY.toSeconds() + step);
-        assertThat(uptime.current()).isBetween(DAY, DAY.plus(SLACK));
+        assertThat(uptime.current()).isBetween(DAY, DAY.plus(TOLERANCE));
 
         uptime.connectionEnded();
         uptime.reported(3);
-        assertThat(uptime.current()).isLessThan(SLACK);
+        assertThat(uptime.current()).isLessThan(TOLERANCE);
     }
 
     @Test
     void anImpossibleUptimeCountsAsARestartOnlyAfterALostConnection() {
         uptime.reported(DAY.toSeconds());
-        ServerUptime additional = new ServerUptime(KEY, starts);
-        additional.connectionEnded();
-        additional.reported(Long.MAX_VALUE);
-        assertThat(additional.current()).isBetween(DAY, DAY.plus(SLACK));
+        ServerUptime otherConnectionUptime = new ServerUptime(KEY, startTimes);
+        otherConnectionUptime.connectionEnded();
+        otherConnectionUptime.reported(Long.MAX_VALUE);
+        assertThat(otherConnectionUptime.current()).isBetween(DAY, DAY.plus(TOLERANCE));
 
         uptime.connectionEnded();
         uptime.reported(Long.MAX_VALUE);
-        assertThat(uptime.current()).isLessThan(SLACK);
+        assertThat(uptime.current()).isLessThan(TOLERANCE);
     }
 
     /** Servers print a negative uptime as an unsigned number. */
@@ -60,6 +60,6 @@ class ServerUptimeTest {
         assertThat(new ProbeScript(KEY, MySqlSettings.Probing.DEFAULT)
                         .run(session)
                         .uptime())
-                .isBetween(Duration.ZERO, SLACK);
+                .isBetween(Duration.ZERO, TOLERANCE);
     }
 }

@@ -71,14 +71,14 @@ class UserQueriesTest {
 
     @Test
     void sendsAQueryWithMultipleResultSetsSeparately() throws SQLException {
-        UserQueries several = new UserQueries(
+        UserQueries mixedQueries = new UserQueries(
                 new InstanceKey("db1", 3306),
                 Map.of(
                         UserQuery.DATA_CENTER, "CALL meta.dc()",
                         UserQuery.REGION, "set @x = 1; select @x",
                         UserQuery.ENVIRONMENT, "select env",
                         UserQuery.INSTANCE_ALIAS, "select alias"));
-        several.run(session, List.of());
+        mixedQueries.run(session, List.of());
         assertThat(session.sent).hasSize(3);
         assertThat(session.sent.get(0)).containsExactlyInAnyOrder("select env", "select alias");
     }

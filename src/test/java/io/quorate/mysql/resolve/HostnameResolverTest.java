@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 class HostnameResolverTest {
 
-    private final FakeNames names = new FakeNames();
+    private final FakeNameService nameService = new FakeNameService();
     private final MovableClock clock = new MovableClock();
 
     private static final class MovableClock implements InstantSource {
@@ -33,7 +33,7 @@ class HostnameResolverTest {
         }
     }
 
-    private static final class FakeNames implements NameService {
+    private static final class FakeNameService implements NameService {
         private final Map<String, String> canonical = new HashMap<>();
         private int lookups;
         private boolean timesOut;
@@ -67,15 +67,15 @@ class HostnameResolverTest {
     private HostnameResolver resolver(ResolveMethod method, Optional<UserPattern> reject) {
         Names settings =
                 new Names(method, OwnName.HOSTNAME, reject, Duration.ofMinutes(60), Duration.ofSeconds(1), 3306);
-        return new HostnameResolver(settings, names, clock);
+        return new HostnameResolver(settings, nameService, clock);
     }
 
     @Test
     void resolvesWithoutBlockingOnlyWhenNoLookupIsNeeded() {
-        names.canonical.put("db1", "db1.example.com");
+        nameService.canonical.put("db1", "db1.example.com");
         HostnameResolver cnameResolver = resolver(ResolveMethod.CNAME);
         assertThat(cnameResolver.resolveWithoutBlocking("db1")).isEmpty();
-        assertThat(names.lookups).isZero();
+        assertThat(nameService.lookups).isZero();
         cnameResolver.resolve("db1");
         assertThat(cnameResolver.resolveWithoutBlocking("db1")).contains("db1.example.com");
         assertThat(resolver(ResolveMethod.NONE).resolveWithoutBlocking("db1")).contains("db1");
@@ -85,18 +85,18 @@ class HostnameResolverTest {
     void doesNotResolveNamesByDefault() {
         assertThat(resolver(ResolveMethod.NONE).resolve(" db1 ")).isEqualTo("db1");
         assertThat(resolver(ResolveMethod.DEFAULT).resolve("db1")).isEqualTo("db1");
-        assertThat(names.lookups).isZero();
+        assertThat(nameService.lookups).isZero();
     }
 
     @Test
     void cachesTheCanonicalNameForAnHour() {
-        names.canonical.put("db1", "db1.example.com");
+        nameService.canonical.put("db1", "db1.example.com");
         HostnameResolver resolver = resolver(ResolveMethod.CNAME);
         assertThat(resolver.resolve("db1")).isEqualTo("db1.example.com");
         assertThat(resolver.resolve("db1")).isEqualTo("db1.example.com");
-        assertThat(names.lookups).isEqualTo(1);
+        assertThat(nameService.lookups).isEqualTo(1);
         clock.now = clock.now.plus(Duration.ofMinutes(61));
-        names.canonical.put("db1", "db1.example.net");
+        nameService.canonical.put("db1", "db1.example.net");
         assertThat(resolver.resolve("db1")).isEqualTo("db1.example.net");
     }
 
@@ -109,7 +109,7 @@ class HostnameResolverTest {
     void cachesAFailedLookupForAMinute() {
         HostnameResolver resolver = resolver(ResolveMethod.CNAME);
         assertThat(resolver.resolve("db1")).isEqualTo("db1");
-        names.canonical.put("db1", "db1.example.com");
+        nameService.canonical.put("db1", "db1.example.com");
         assertThat(resolver.resolve("db1")).isEqualTo("db1");
         clock.now = clock.now.plus(Duration.ofSeconds(61));
         assertThat(resolver.resolve("db1")).isEqualTo("db1.example.com");
@@ -117,20 +117,20 @@ class HostnameResolverTest {
 
     @Test
     void pausesLookupsAfterADnsTimeout() {
-        names.timesOut = true;
+        nameService.timesOut = true;
         HostnameResolver resolver = resolver(ResolveMethod.CNAME);
         assertThat(resolver.resolve("db1")).isEqualTo("db1");
         assertThat(resolver.resolve("db2")).isEqualTo("db2");
-        assertThat(names.lookups).isEqualTo(1);
-        names.timesOut = false;
-        names.canonical.put("db2", "db2.example.com");
+        assertThat(nameService.lookups).isEqualTo(1);
+        nameService.timesOut = false;
+        nameService.canonical.put("db2", "db2.example.com");
         clock.now = clock.now.plus(Duration.ofSeconds(11));
         assertThat(resolver.resolve("db2")).isEqualTo("db2.example.com");
     }
 
     @Test
     void ignoresResultsThatMatchTheRejectPattern() {
-        names.canonical.put("db1", "ip-10-0-0-1.internal");
+        nameService.canonical.put("db1", "ip-10-0-0-1.internal");
         HostnameResolver resolver = resolver(ResolveMethod.CNAME, Optional.of(UserPattern.compile("^ip-")));
         assertThat(resolver.resolve("db1")).isEqualTo("db1");
         assertThat(resolver.known()).isEmpty();
@@ -154,19 +154,19 @@ class HostnameResolverTest {
         assertThat(resolver.resolve("_")).isEqualTo("_");
         assertThat(resolver.resolve("")).isEmpty();
         assertThat(resolver.resolve("db1,db2")).isEqualTo("db1,db2");
-        assertThat(names.lookups).isZero();
+        assertThat(nameService.lookups).isZero();
     }
 
     @Test
     void aNameWithoutPtrRecordIsKept() {
-        names.canonical.putAll(Map.of("db1", "10.0.0.7", "db2", "fd00:0:0:0:0:0:0:7"));
+        nameService.canonical.putAll(Map.of("db1", "10.0.0.7", "db2", "fd00:0:0:0:0:0:0:7"));
         assertThat(resolver(ResolveMethod.CNAME).resolve("db1")).isEqualTo("db1");
         assertThat(resolver(ResolveMethod.ADDR).resolve("db2")).isEqualTo("db2");
     }
 
     @Test
     void onlyTheAddrMethodDoesReverseLookups() {
-        names.canonical.put("10.0.0.7", "db1");
+        nameService.canonical.put("10.0.0.7", "db1");
         assertThat(resolver(ResolveMethod.CNAME).resolve("10.0.0.7")).isEqualTo("10.0.0.7");
         assertThat(resolver(ResolveMethod.ADDR).resolve("10.0.0.7")).isEqualTo("db1");
     }

@@ -23,14 +23,15 @@ class KnownPeersTest {
     private Instant now = Instant.parse("2026-01-01T00:00:00Z");
     private final Map<InstanceKey, String> registered = new TreeMap<>();
     /** The key that the server behind the virtual name reports for itself. */
-    private InstanceKey atVip = VIP;
+    private InstanceKey serverBehindVip = VIP;
 
     private final KnownPeers peers = new KnownPeers(
-            new HostnameResolver(MySqlSettings.Names.DEFAULT, new NoNames(), (InstantSource) () -> now),
+            new HostnameResolver(MySqlSettings.Names.DEFAULT, new NoOpNameService(), (InstantSource) () -> now),
             () -> registered,
-            new SourceIdentifier(reachedBy -> reachedBy.equals(VIP) ? atVip : reachedBy, (InstantSource) () -> now));
+            new SourceIdentifier(
+                    address -> address.equals(VIP) ? serverBehindVip : address, (InstantSource) () -> now));
 
-    private static final class NoNames implements NameService {
+    private static final class NoOpNameService implements NameService {
 
         @Override
         public String canonicalName(String host, Duration timeout) {
@@ -100,7 +101,7 @@ class KnownPeersTest {
 
     @Test
     void queriesTheSourceForItsNameWithoutAUuid() {
-        atVip = DB1;
+        serverBehindVip = DB1;
         assertThat(peers.source(VIP, "", false)).isEqualTo(VIP);
         assertThat(peers.source(VIP, "", true)).isEqualTo(DB1);
         peers.recordProbe(DB1, "");
@@ -115,7 +116,9 @@ class KnownPeersTest {
         peers.recordProbe(DB1, "");
         registered.put(DB1, "VIP");
         registered.put(DB2, "vip");
-        assertThat(peers.source(VIP, "", false)).as("the name is ambiguous because two servers registered it").isEqualTo(VIP);
+        assertThat(peers.source(VIP, "", false))
+                .as("the name is ambiguous because two servers registered it")
+                .isEqualTo(VIP);
         registered.remove(DB2);
         assertThat(peers.source(VIP, "", false)).isEqualTo(DB1);
         peers.recordProbe(VIP, "");
@@ -125,11 +128,11 @@ class KnownPeersTest {
     }
 
     @Test
-    void aStoredAliasNamesADeadSourceUntilAReplicaConnectsElsewhere() {
+    void aStoredAliasIdentifiesADeadSourceUntilItLeadsToAnotherServer() {
         peers.restore(DB1, "", List.of(VIP));
         assertThat(peers.source(VIP, "", false)).isEqualTo(DB1);
         now = now.plus(Duration.ofHours(2));
-        atVip = DB2;
+        serverBehindVip = DB2;
         assertThat(peers.source(VIP, "", true)).isEqualTo(DB2);
         assertThat(peers.aliasesOf(DB1)).isEmpty();
         assertThat(peers.aliasesOf(DB2)).containsExactly(VIP);

@@ -18,14 +18,15 @@ class RegisteredNamesTest {
     private static final InstanceKey VIP = new InstanceKey("vip", 3306);
 
     /** The server behind the virtual name, or empty if the name is unreachable. */
-    private Optional<InstanceKey> atVip = Optional.of(DB1);
+    private Optional<InstanceKey> serverBehindVip = Optional.of(DB1);
 
     private boolean skipsBinlogServers = true;
     private final RegisteredNames names = new RegisteredNames(
             () -> Map.of(DB1, "vip"),
             key -> {
-                InstanceKey there = key.equals(VIP) ? atVip.orElseThrow(RegisteredNamesTest::timeout) : key;
-                return "server " + there;
+                InstanceKey reachedServer =
+                        key.equals(VIP) ? serverBehindVip.orElseThrow(RegisteredNamesTest::timeout) : key;
+                return "server " + reachedServer;
             },
             () -> skipsBinlogServers);
 
@@ -52,19 +53,19 @@ class RegisteredNamesTest {
 
     @Test
     void ignoresARegisteredNameThatPointsToAnotherServer() {
-        atVip = Optional.of(DB2);
+        serverBehindVip = Optional.of(DB2);
         assertThat(configuredSource(DB1)).isEqualTo(DB1);
     }
 
     @Test
     void ignoresAnUnreachableRegisteredName() {
-        atVip = Optional.empty();
+        serverBehindVip = Optional.empty();
         assertThat(configuredSource(DB1)).isEqualTo(DB1);
     }
 
     @Test
     void theCheckOfABinlogServerCanBeSkipped() {
-        atVip = Optional.empty();
+        serverBehindVip = Optional.empty();
         names.recordProbe(DB1, true);
         assertThat(configuredSource(DB1)).isEqualTo(VIP);
         skipsBinlogServers = false;

@@ -17,25 +17,25 @@ class SourceIdentifierTest {
     private static final InstanceKey ALIAS = new InstanceKey("10.0.0.1", 3306);
 
     private Instant now = Instant.parse("2026-01-01T00:00:00Z");
-    private InstanceKey answer = DB1;
+    private InstanceKey reportedKey = DB1;
     private boolean timesOut;
     private int queries;
 
     private final SourceIdentifier identifier = new SourceIdentifier(
-            reachedBy -> {
+            address -> {
                 queries++;
                 if (timesOut) {
                     ProbeFailure failure = new ProbeFailure(ProbeFailure.Kind.TIMEOUT, "silence", false);
                     throw new ServerException(failure, 0, new IllegalStateException());
                 }
-                return answer;
+                return reportedKey;
             },
             (InstantSource) () -> now);
 
     @Test
     void cachesTheIdentityUntilItExpires() {
         assertThat(identifier.of(ALIAS, true)).isEqualTo(DB1);
-        answer = DB2;
+        reportedKey = DB2;
         assertThat(identifier.of(ALIAS, true)).isEqualTo(DB1);
         assertThat(queries).isEqualTo(1);
         now = now.plus(Duration.ofMinutes(11));

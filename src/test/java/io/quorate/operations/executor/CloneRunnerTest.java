@@ -20,76 +20,80 @@ import org.junit.jupiter.api.Test;
 class CloneRunnerTest {
 
     private static final InstanceKey DONOR = Topologies.key("db3");
-    private static final Optional<Cloning.CloneStatus> EARLIER = status("monday", State.DONE, "");
+    private static final Optional<Cloning.CloneStatus> PREVIOUS_CLONE_STATUS = status("monday", State.DONE, "");
 
     private final FakeServers servers = FakeServers.of(Topologies.parse("db1 gtid=1-900"));
-    private final Deque<Optional<Cloning.CloneStatus>> answers = new ArrayDeque<>();
+    private final Deque<Optional<Cloning.CloneStatus>> scriptedStatuses = new ArrayDeque<>();
     private final ScriptedCloning cloning = new ScriptedCloning();
 
-    private static Optional<Cloning.CloneStatus> status(String begun, State state, String error) {
-        return Optional.of(new Cloning.CloneStatus(begun, state, error));
+    private static Optional<Cloning.CloneStatus> status(String beginTime, State state, String error) {
+        return Optional.of(new Cloning.CloneStatus(beginTime, state, error));
     }
 
     private Optional<String> runClone(Duration restartTimeout) throws ServerException {
-        servers.server("db1").clonesBy(cloning);
+        servers.server("db1").setClonePlugin(cloning);
         return new CloneRunner(servers.forOperations(Topologies.key("db1")), new ManualTasks(), restartTimeout)
                 .cloneFrom(DONOR, Duration.ofMinutes(1));
     }
 
     @Test
     void setsTheServerReadOnlyAfterTheClone() throws ServerException {
-        answers.addAll(List.of(
-                EARLIER, status("today", State.RUNNING, ""), Optional.empty(), status("today", State.DONE, "")));
-        cloning.breaksAt = 2;
+        scriptedStatuses.addAll(List.of(
+                PREVIOUS_CLONE_STATUS,
+                status("today", State.RUNNING, ""),
+                Optional.empty(),
+                status("today", State.DONE, "")));
+        cloning.failingStatusCall = 2;
         assertThat(runClone(Duration.ofMinutes(1))).isEmpty();
         assertThat(servers.server("db1").isWritable()).isFalse();
-        assertThat(answers).isEmpty();
+        assertThat(scriptedStatuses).isEmpty();
     }
 
     @Test
     void keepsWaitingAfterALostConnection() throws ServerException {
         cloning.failure = Optional.of(failure(0));
-        answers.addAll(List.of(Optional.empty(), status("today", State.RUNNING, ""), status("today", State.DONE, "")));
+        scriptedStatuses.addAll(
+                List.of(Optional.empty(), status("today", State.RUNNING, ""), status("today", State.DONE, "")));
         assertThat(runClone(Duration.ofMinutes(1))).isEmpty();
     }
 
     @Test
     void reportsTheErrorOfARejectedClone() throws ServerException {
         cloning.failure = Optional.of(failure(1227));
-        answers.addAll(List.of(EARLIER, EARLIER));
+        scriptedStatuses.addAll(List.of(PREVIOUS_CLONE_STATUS, PREVIOUS_CLONE_STATUS));
         assertThat(runClone(Duration.ofMinutes(1)))
                 .contains("error 1227; GRANT it to the topology account on that server");
     }
 
     @Test
     void anInterruptedCloneWarnsOfLostData() throws ServerException {
-        answers.addAll(List.of(Optional.empty(), status("today", State.FAILED, "disk full")));
+        scriptedStatuses.addAll(List.of(Optional.empty(), status("today", State.FAILED, "disk full")));
         assertThat(runClone(Duration.ofMinutes(1)))
                 .contains("the clone was interrupted: disk full; the server's data may be lost: repeat the clone");
         assertThat(servers.server("db1").isWritable()).isFalse();
     }
 
     @Test
-    void aServerThatDoesNotRestartMustBeStartedManually() throws ServerException {
-        answers.addAll(List.of(Optional.empty(), Optional.empty()));
-        cloning.breaksAt = 1;
+    void asksForAManualStartIfTheServerDoesNotRestart() throws ServerException {
+        scriptedStatuses.addAll(List.of(Optional.empty(), Optional.empty()));
+        cloning.failingStatusCall = 1;
         assertThat(runClone(Duration.ZERO))
                 .get()
                 .asString()
                 .contains("it has not restarted", "error 3707", "Start it, run set-read-only db1:3306");
     }
 
-    private static ServerException failure(int number) {
-        ProbeFailure why = new ProbeFailure(ProbeFailure.Kind.SERVER_ERROR, "error " + number, false);
-        return new ServerException(why, number, new IllegalStateException("scripted"));
+    private static ServerException failure(int errorNumber) {
+        ProbeFailure probeFailure = new ProbeFailure(ProbeFailure.Kind.SERVER_ERROR, "error " + errorNumber, false);
+        return new ServerException(probeFailure, errorNumber, new IllegalStateException("scripted"));
     }
 
     /** Returns the prepared statuses in order. */
     private final class ScriptedCloning implements Cloning {
 
         private Optional<ServerException> failure = Optional.empty();
-        private int breaksAt = -1;
-        private int asked;
+        private int failingStatusCall = -1;
+        private int statusCalls;
 
         @Override
         public void prepareDonor() {
@@ -115,11 +119,11 @@ class CloneRunnerTest {
 
         @Override
         public Optional<CloneStatus> status() throws ServerException {
-            Optional<CloneStatus> answer = answers.remove();
-            if (asked++ == breaksAt) {
+            Optional<CloneStatus> nextStatus = scriptedStatuses.remove();
+            if (statusCalls++ == failingStatusCall) {
                 throw failure(0);
             }
-            return answer;
+            return nextStatus;
         }
     }
 }

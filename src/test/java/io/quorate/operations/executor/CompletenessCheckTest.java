@@ -13,11 +13,11 @@ import org.junit.jupiter.api.Test;
 
 class CompletenessCheckTest {
 
-    private static final Duration LONG = Duration.ofMinutes(5);
+    private static final Duration LONG_TIMEOUT = Duration.ofMinutes(5);
 
-    private static FakeServers held(String drawing) {
-        FakeServers servers = FakeServers.of(Topologies.parse(drawing));
-        servers.server("db2").holdApplying();
+    private static FakeServers serversWithApplierPaused(String topologyText) {
+        FakeServers servers = FakeServers.of(Topologies.parse(topologyText));
+        servers.server("db2").pauseApplier();
         return servers;
     }
 
@@ -29,32 +29,32 @@ class CompletenessCheckTest {
 
     @Test
     void aReplicaThatCatchesUpPasses() throws ServerException {
-        assertThat(check(FakeServers.of(Topologies.parse("db1 primary gtid=1-40\n+ db2 gtid=1-5")), LONG))
+        assertThat(check(FakeServers.of(Topologies.parse("db1 primary gtid=1-40\n+ db2 gtid=1-5")), LONG_TIMEOUT))
                 .isEmpty();
     }
 
     @Test
-    void aGapAtTheEndOfTheSourcesLogFailsWithoutWaiting() throws ServerException {
-        FakeServers servers = held("""
+    void failsIfTheReplicaReachedTheEndOfTheBinlogButLacksTransactions() throws ServerException {
+        FakeServers servers = serversWithApplierPaused("""
                 db1 primary gtid=1-40 binlog=bin.000002:900
                 + db2 gtid=1-5 read=bin.000002:900 exec=bin.000002:900
                 """);
-        assertThat(check(servers, LONG)).get().asString().contains("skipped", ":6-40");
+        assertThat(check(servers, LONG_TIMEOUT)).get().asString().contains("skipped", ":6-40");
     }
 
     @Test
-    void onMariaDbEqualSequenceNumbersAreNoProof() throws ServerException {
-        FakeServers servers = held("""
+    void detectsSkippedMariaDbTransactionsDespiteEqualSequenceNumbers() throws ServerException {
+        FakeServers servers = serversWithApplierPaused("""
                 * mariadb
                 db1 primary gtid=0-2-35,0-1-40 binlog=bin.000002:900
                 + db2 gtid=0-2-5,0-1-40 read=bin.000002:4 exec=bin.000002:4
                 """);
-        assertThat(check(servers, LONG)).get().asString().contains("skipped", "0-2-35");
+        assertThat(check(servers, LONG_TIMEOUT)).get().asString().contains("skipped", "0-2-35");
     }
 
     @Test
-    void theEndOfTheWaitIsNoSuccessWithoutProgress() throws ServerException {
-        FakeServers servers = held("""
+    void failsIfTheReplicaAppliesNothingBeforeTheTimeout() throws ServerException {
+        FakeServers servers = serversWithApplierPaused("""
                 db1 primary gtid=1-40 binlog=bin.000002:900
                 + db2 gtid=1-5 read=bin.000002:4 exec=bin.000002:4
                 """);

@@ -21,26 +21,26 @@ import org.junit.jupiter.api.Test;
 class HistoryResetTest {
 
     private static final InstanceKey KEY = new InstanceKey("db2", 3306);
-    private static final String SOURCE = "00000000-0000-0000-0000-000000000001";
-    private static final String OWN = "00000000-0000-0000-0000-000000000002";
-    private static final GtidSet ERRANT = GtidSet.parse(OWN + ":1-3");
-    private static final GtidSet KEPT = GtidSet.parse(SOURCE + ":1-10");
+    private static final String SOURCE_UUID = "00000000-0000-0000-0000-000000000001";
+    private static final String REPLICA_UUID = "00000000-0000-0000-0000-000000000002";
+    private static final GtidSet ERRANT = GtidSet.parse(REPLICA_UUID + ":1-3");
+    private static final GtidSet GTIDS_TO_KEEP = GtidSet.parse(SOURCE_UUID + ":1-10");
 
-    private final FakeHistory server = new FakeHistory(KEPT.union(ERRANT));
-    private final List<String> stored = new ArrayList<>();
+    private final FakeHistory server = new FakeHistory(GTIDS_TO_KEEP.union(ERRANT));
+    private final List<String> storeCalls = new ArrayList<>();
     private Optional<String> storeFailure = Optional.empty();
 
     private HistoryReset reset() {
         return new HistoryReset(KEY, server::status, server, new ManualTasks(), new StepStateStore() {
             @Override
-            public Optional<String> storeGtidsToRestore(InstanceKey key, GtidSet kept) {
-                stored.add(key + " keeps " + kept.toLine() + " of " + server.executed.toLine());
+            public Optional<String> storeGtidsToRestore(InstanceKey key, GtidSet gtidsToKeep) {
+                storeCalls.add(key + " keeps " + gtidsToKeep.toLine() + " of " + server.executed.toLine());
                 return storeFailure;
             }
 
             @Override
             public void gtidsRestored(InstanceKey key) {
-                stored.add(key + " is finished");
+                storeCalls.add(key + " is finished");
             }
         });
     }
@@ -48,11 +48,11 @@ class HistoryResetTest {
     @Test
     void storesTheNewSetBeforeTheReset() throws ServerException {
         assertThat(reset().remove(ERRANT)).isEmpty();
-        assertThat(server.executed).isEqualTo(KEPT);
-        assertThat(stored)
+        assertThat(server.executed).isEqualTo(GTIDS_TO_KEEP);
+        assertThat(storeCalls)
                 .containsExactly(
-                        "db2:3306 keeps " + KEPT.toLine() + " of "
-                                + KEPT.union(ERRANT).toLine(),
+                        "db2:3306 keeps " + GTIDS_TO_KEEP.toLine() + " of "
+                                + GTIDS_TO_KEEP.union(ERRANT).toLine(),
                         "db2:3306 is finished");
     }
 
@@ -60,48 +60,48 @@ class HistoryResetTest {
     void doesNotResetIfTheSetCannotBeStored() throws ServerException {
         storeFailure = Optional.of("no majority");
         assertThat(reset().remove(ERRANT)).get().asString().contains("no majority");
-        assertThat(server.executed).isEqualTo(KEPT.union(ERRANT));
+        assertThat(server.executed).isEqualTo(GTIDS_TO_KEEP.union(ERRANT));
     }
 
     @Test
     void aFailureNamesTheSetToRestore() throws ServerException {
-        server.failingPurges = 99;
+        server.setPurgedFailuresLeft = 99;
         assertThat(reset().remove(ERRANT))
                 .get()
                 .asString()
-                .contains("SET GLOBAL gtid_purged = '" + KEPT.toLine() + "'");
+                .contains("SET GLOBAL gtid_purged = '" + GTIDS_TO_KEEP.toLine() + "'");
         assertThat(server.executed.isEmpty()).isTrue();
-        assertThat(stored).hasSize(1);
-        server.failingPurges = 0;
-        assertThat(reset().restore(KEPT)).isEmpty();
-        assertThat(server.executed).isEqualTo(KEPT);
-        assertThat(stored).last().isEqualTo("db2:3306 is finished");
+        assertThat(storeCalls).hasSize(1);
+        server.setPurgedFailuresLeft = 0;
+        assertThat(reset().restore(GTIDS_TO_KEEP)).isEmpty();
+        assertThat(server.executed).isEqualTo(GTIDS_TO_KEEP);
+        assertThat(storeCalls).last().isEqualTo("db2:3306 is finished");
     }
 
     @Test
-    void triesAFewTimes() throws ServerException {
-        server.failingPurges = 4;
+    void retriesWhenSettingGtidPurgedFails() throws ServerException {
+        server.setPurgedFailuresLeft = 4;
         assertThat(reset().remove(ERRANT)).isEmpty();
-        assertThat(server.executed).isEqualTo(KEPT);
+        assertThat(server.executed).isEqualTo(GTIDS_TO_KEEP);
     }
 
     @Test
     void doesNotRestoreOverAnExistingSet() throws ServerException {
-        assertThat(reset().restore(KEPT)).get().asString().contains("gtid_executed is");
-        assertThat(server.executed).isEqualTo(KEPT.union(ERRANT));
+        assertThat(reset().restore(GTIDS_TO_KEEP)).get().asString().contains("gtid_executed is");
+        assertThat(server.executed).isEqualTo(GTIDS_TO_KEEP.union(ERRANT));
     }
 
     @Test
     void doesNothingIfTheGtidsAreAlreadyRemoved() throws ServerException {
-        assertThat(reset().remove(GtidSet.parse(OWN + ":99"))).isEmpty();
-        assertThat(stored).isEmpty();
+        assertThat(reset().remove(GtidSet.parse(REPLICA_UUID + ":99"))).isEmpty();
+        assertThat(storeCalls).isEmpty();
     }
 
     /** A fake server that models only gtid_executed. */
     private static final class FakeHistory implements TransactionHistory {
 
         private GtidSet executed;
-        private int failingPurges;
+        private int setPurgedFailuresLeft;
 
         FakeHistory(GtidSet executed) {
             this.executed = executed;
@@ -153,9 +153,9 @@ class HistoryResetTest {
 
         @Override
         public void setPurged(GtidSet set) throws ServerException {
-            if (failingPurges-- > 0) {
-                ProbeFailure why = new ProbeFailure(ProbeFailure.Kind.SERVER_ERROR, "not now", false);
-                throw new ServerException(why, 3546, new IllegalStateException("scripted"));
+            if (setPurgedFailuresLeft-- > 0) {
+                ProbeFailure probeFailure = new ProbeFailure(ProbeFailure.Kind.SERVER_ERROR, "not now", false);
+                throw new ServerException(probeFailure, 3546, new IllegalStateException("scripted"));
             }
             executed = set;
         }

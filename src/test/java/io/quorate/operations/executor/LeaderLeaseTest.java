@@ -13,27 +13,27 @@ class LeaderLeaseTest {
     private final LeaderLease lease = LeaderLease.now(log);
 
     @Test
-    void itHoldsWhileThisNodeLeadsInTheSameEpoch() {
+    void leaseHoldsOnlyWhileThisNodeLeadsInTheSameEpoch() {
         assertThat(lease.objection()).isEmpty();
-        log.lead(log.leadership().epoch() + 1);
+        log.becomeLeader(log.leadership().epoch() + 1);
         assertThat(lease.objection()).isPresent();
         assertThat(lease.isInDoubt()).isFalse();
     }
 
     @Test
-    void itIsOverWhenAnotherNodeLeads() {
+    void leaseEndsWhenAnotherNodeBecomesLeader() {
         log.loseLeadership();
         assertThat(lease.objection()).contains("leadership has changed, n2 is now the leader");
         assertThat(lease.isInDoubt()).isFalse();
     }
 
     @Test
-    void aLeaderInDoubtObjectsUntilItIsConfirmed() {
-        Leadership sure = log.leadership();
-        log.setLeadership(new Leadership(false, sure.epoch(), sure.leader()));
+    void leaseIsInDoubtUntilAMajorityConfirmsTheLeader() {
+        Leadership confirmed = log.leadership();
+        log.setLeadership(new Leadership(false, confirmed.epoch(), confirmed.leader()));
         assertThat(lease.objection()).contains("a majority has not confirmed this node's leadership");
         assertThat(lease.isInDoubt()).isTrue();
-        log.setLeadership(sure);
+        log.setLeadership(confirmed);
         assertThat(lease.objection()).isEmpty();
     }
 

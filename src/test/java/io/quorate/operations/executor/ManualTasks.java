@@ -51,20 +51,20 @@ public final class ManualTasks implements Tasks {
     }
 
     @Override
-    public void sleep(Duration length) {
-        long end = nanoTime() + length.toNanos();
-        for (Optional<Timer> due = advance(end); due.isPresent(); due = advance(end)) {
-            due.get().task().run();
+    public void sleep(Duration duration) {
+        long endNanos = nanoTime() + duration.toNanos();
+        for (Optional<Timer> dueTimer = advance(endNanos); dueTimer.isPresent(); dueTimer = advance(endNanos)) {
+            dueTimer.get().task().run();
         }
         onSleep.run();
     }
 
     /** Advances the clock to the next timer and returns that timer. If no timer is due by the given time, advances to that time. */
-    private synchronized Optional<Timer> advance(long end) {
-        Optional<Timer> due = Optional.ofNullable(timers.peek()).filter(timer -> timer.dueNanos() <= end);
-        due.ifPresent(timer -> timers.remove());
-        nanos = Math.max(nanos, due.map(Timer::dueNanos).orElse(end));
-        return due;
+    private synchronized Optional<Timer> advance(long endNanos) {
+        Optional<Timer> dueTimer = Optional.ofNullable(timers.peek()).filter(timer -> timer.dueNanos() <= endNanos);
+        dueTimer.ifPresent(timer -> timers.remove());
+        nanos = Math.max(nanos, dueTimer.map(Timer::dueNanos).orElse(endNanos));
+        return dueTimer;
     }
 
     @Override

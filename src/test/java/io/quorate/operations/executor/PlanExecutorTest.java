@@ -38,7 +38,7 @@ class PlanExecutorTest {
     private static final InstanceKey DB3 = Topologies.key("db3");
     private static final InstanceKey DB4 = Topologies.key("db4");
 
-    private static final Timeouts IMPATIENT = new Timeouts(Duration.ofMillis(20), Duration.ofMillis(20));
+    private static final Timeouts SHORT_TIMEOUTS = new Timeouts(Duration.ofMillis(20), Duration.ofMillis(20));
 
     private final FakeServers servers = FakeServers.of(Topologies.parse("""
             db1 primary refused
@@ -47,7 +47,7 @@ class PlanExecutorTest {
             + db4 io-error gtid=1-900
             """));
     private final ExecutorService threads = Executors.newCachedThreadPool();
-    private final List<String> reported = Collections.synchronizedList(new ArrayList<>());
+    private final List<String> progressLines = Collections.synchronizedList(new ArrayList<>());
 
     @AfterEach
     void stop() {
@@ -56,7 +56,7 @@ class PlanExecutorTest {
 
     @Test
     void runsAPlanAndReportsEachStep() {
-        PlanReport report = run(failover(), StepGuard.ALLOW_ALL);
+        PlanReport report = run(failoverPlan(), StepGuard.ALLOW_ALL);
         assertThat(report.isDone()).isTrue();
         assertThat(report.failures()).isEmpty();
         assertThat(servers.server("db2").isWritable()).isTrue();
@@ -65,27 +65,28 @@ class PlanExecutorTest {
         assertThat(servers.server("db3").isReplicating()).isTrue();
         assertThat(servers.server("db3").executed())
                 .isEqualTo(servers.server("db2").executed());
-        assertThat(reported).hasSize(3 + 8).allMatch(line -> line.matches(".* \\d+ ms"));
-        assertThat(reported.subList(0, 3)).allMatch(line -> line.startsWith("db2:3306: "));
+        assertThat(progressLines).hasSize(3 + 8).allMatch(line -> line.matches(".* \\d+ ms"));
+        assertThat(progressLines.subList(0, 3)).allMatch(line -> line.startsWith("db2:3306: "));
     }
 
     @ParameterizedTest
     @CsvSource({"true,true,47 restored", "false,true,47", "false,false,47"})
-    void commitsTheOriginalTimeoutBeforeARepointedReplicaStarts(boolean commits, boolean staysLeader, String expected) {
+    void commitsTheOriginalTimeoutBeforeARepointedReplicaStarts(
+            boolean storeSucceeds, boolean staysLeader, String expected) {
         StepStateStore store = new StepStateStore() {
             @Override
             public boolean storeNetTimeout(InstanceKey replica, long seconds) {
-                reported.add(Long.toString(seconds));
-                return commits;
+                progressLines.add(Long.toString(seconds));
+                return storeSucceeds;
             }
 
             @Override
             public void netTimeoutRestored(InstanceKey replica) {
-                reported.add("restored");
+                progressLines.add("restored");
             }
         };
-        assertThat(run(failover(), StepGuard.ALLOW_ALL).isDone()).isTrue();
-        reported.clear();
+        assertThat(run(failoverPlan(), StepGuard.ALLOW_ALL).isDone()).isTrue();
+        progressLines.clear();
 
         PlanReport report = new PlanExecutor(
                         new ServerConnections(servers), new ThreadTasks(threads, InstantSource.system()), store)
@@ -97,16 +98,16 @@ class PlanExecutorTest {
                                         FailurePolicy.MARK_LOST,
                                         new Step.StopReplication(DB3, "", Step.Threads.BOTH),
                                         Step.StartReplication.guardingAgainstHang(DB3, "")))),
-                        () -> staysLeader || reported.isEmpty() ? Optional.empty() : Optional.of("not the leader"),
+                        () -> staysLeader || progressLines.isEmpty() ? Optional.empty() : Optional.of("not the leader"),
                         step -> {});
 
-        assertThat(reported).containsExactly(expected.split(" "));
+        assertThat(progressLines).containsExactly(expected.split(" "));
         assertThat(servers.server("db3").isReplicating()).isEqualTo(staysLeader);
         assertThat(report.interruption().isEmpty()).isEqualTo(staysLeader);
     }
 
     @Test
-    void readingsArePartOfTheReport() {
+    void reportIncludesThePositionsThatWereRead() {
         PlanReport report = run(
                 Plan.of(Stage.of(
                         "Read",
@@ -130,7 +131,7 @@ class PlanExecutorTest {
             """)
     void aFailureThatAbortsThePlanReportsTheServersState(String call, ProbeFailure.Kind kind, String state) {
         servers.server("db2").failOn(call, kind);
-        PlanReport report = run(failover(), StepGuard.ALLOW_ALL);
+        PlanReport report = run(failoverPlan(), StepGuard.ALLOW_ALL);
         assertThat(report.isDone()).isFalse();
         assertThat(report.abortedAt().map(ServerStepsReport::describeState).map(PlanExecutorTest::withoutTimes))
                 .contains(state.strip());
@@ -139,9 +140,9 @@ class PlanExecutorTest {
 
     @ParameterizedTest(name = "failing at {0}")
     @CsvSource({"stop, 0", "changeSource, 1", "start, 2", "readStatus, 3"})
-    void aReplicaThatFailsIsLostAndTheOthersGoOn(String call, int doneBefore) {
+    void marksAFailingReplicaAsLostAndContinuesWithTheOthers(String call, int doneBefore) {
         servers.server("db3").failOn(call, ProbeFailure.Kind.SERVER_ERROR);
-        PlanReport report = run(failover(), StepGuard.ALLOW_ALL);
+        PlanReport report = run(failoverPlan(), StepGuard.ALLOW_ALL);
         assertThat(report.isDone()).isTrue();
         assertThat(report.failures()).singleElement().satisfies(lost -> {
             assertThat(lost.key()).isEqualTo(DB3);
@@ -152,26 +153,28 @@ class PlanExecutorTest {
     }
 
     @Test
-    void theGuardIsAskedBeforeEachChangeAndStopsThePlan() {
-        AtomicInteger asked = new AtomicInteger();
-        StepGuard untilTheThird =
-                () -> asked.incrementAndGet() < 3 ? Optional.empty() : Optional.of("node n2 leads now");
-        PlanReport report = run(failover(), untilTheThird);
+    void checksTheGuardBeforeEachChangeAndStopsWhenItObjects() {
+        AtomicInteger guardCalls = new AtomicInteger();
+        StepGuard objectsFromThirdCall =
+                () -> guardCalls.incrementAndGet() < 3 ? Optional.empty() : Optional.of("node n2 leads now");
+        PlanReport report = run(failoverPlan(), objectsFromThirdCall);
         assertThat(report.interruption()).contains("node n2 leads now");
         assertThat(report.isDone()).isFalse();
         assertThat(servers.server("db2").isWritable()).isFalse();
         assertThat(servers.server("db2").calls()).containsExactly("stop BOTH", "reset");
         assertThat(servers.server("db3").calls()).isEmpty();
-        assertThat(reported).last().isEqualTo("db2:3306: make it writable: not started: node n2 leads now");
+        assertThat(progressLines).last().isEqualTo("db2:3306: make it writable: not started: node n2 leads now");
     }
 
     @Test
     void waitsForAGuardThatIsInDoubt() {
-        AtomicInteger asked = new AtomicInteger();
-        StepGuard inDoubt = new StepGuard() {
+        AtomicInteger guardCalls = new AtomicInteger();
+        StepGuard guardInDoubt = new StepGuard() {
             @Override
             public Optional<String> objection() {
-                return asked.incrementAndGet() % 3 == 0 ? Optional.empty() : Optional.of("nobody has answered yet");
+                return guardCalls.incrementAndGet() % 3 == 0
+                        ? Optional.empty()
+                        : Optional.of("nobody has answered yet");
             }
 
             @Override
@@ -179,7 +182,7 @@ class PlanExecutorTest {
                 return true;
             }
         };
-        PlanReport report = run(failover(), inDoubt.and(StepGuard.ALLOW_ALL));
+        PlanReport report = run(failoverPlan(), guardInDoubt.and(StepGuard.ALLOW_ALL));
         assertThat(report.interruption()).isEmpty();
         assertThat(report.isDone()).isTrue();
     }
@@ -193,8 +196,8 @@ class PlanExecutorTest {
     }
 
     @Test
-    void aStepThatHangsIsAbortedAtItsLimit() {
-        servers.server("db1").comeUp();
+    void abortsAHangingStepAtItsTimeout() {
+        servers.server("db1").makeReachable();
         servers.server("db1").hangOn("setReadOnly");
         Step.SetReadOnly readOnly = new Step.SetReadOnly(Topologies.key("db1"), true, true, Duration.ofMillis(10));
         PlanReport report = run(
@@ -209,17 +212,17 @@ class PlanExecutorTest {
     }
 
     @Test
-    void aServerThatIsGoneIsNotWaitedForAsLongAsABusyOne() {
+    void abortsAHangingStepEarlyIfTheServerDoesNotAnswerPings() {
         servers.server("db3").hangOn("stop");
         servers.server("db3").failOn("ping", ProbeFailure.Kind.TIMEOUT);
-        PlanReport report = run(failover(), StepGuard.ALLOW_ALL);
+        PlanReport report = run(failoverPlan(), StepGuard.ALLOW_ALL);
         assertThat(report.failures()).extracting(ServerStepsReport::key).containsExactly(DB3);
         assertThat(report.failures().get(0).steps().get(0).took()).isLessThan(Duration.ofSeconds(40));
     }
 
     @Test
-    void relayLogsThatAreNotAppliedInTimeAreAFailure() {
-        servers.server("db3").holdApplying();
+    void failsIfTheRelayLogsAreNotAppliedInTime() {
+        servers.server("db3").pauseApplier();
         PlanReport report = run(
                 Plan.of(Stage.of(
                         "Catch up",
@@ -256,7 +259,7 @@ class PlanExecutorTest {
             assertThat(step.outcome().isEffectUnknown()).isTrue();
         });
         assertThat(servers.server("db2").isWritable()).isFalse();
-        assertThat(reported).isEmpty();
+        assertThat(progressLines).isEmpty();
     }
 
     @Test
@@ -284,14 +287,14 @@ class PlanExecutorTest {
             throw new IllegalStateException("a bug");
         });
 
-        PlanReport report = run(failover(), StepGuard.ALLOW_ALL);
+        PlanReport report = run(failoverPlan(), StepGuard.ALLOW_ALL);
 
         assertThat(report.failures()).extracting(ServerStepsReport::key).containsExactly(DB3);
         assertThat(report.failures().get(0).failure().orElseThrow().step()).isInstanceOf(Step.ChangeSource.class);
         assertThat(servers.server("db4").isReplicating()).isTrue();
     }
 
-    private Plan failover() {
+    private Plan failoverPlan() {
         return Plan.of(
                 Stage.of(
                         "Promote db2:3306",
@@ -301,10 +304,10 @@ class PlanExecutorTest {
                                 new Step.StopReplication(DB2, "", Threads.BOTH),
                                 new Step.ResetReplication(DB2, ""),
                                 new Step.SetReadOnly(DB2, false, false, Step.STATEMENT_TIMEOUT))),
-                Stage.of("Let the others follow", following(DB3), following(DB4)));
+                Stage.of("Let the others follow", repointToDb2Steps(DB3), repointToDb2Steps(DB4)));
     }
 
-    private static ServerSteps following(InstanceKey key) {
+    private static ServerSteps repointToDb2Steps(InstanceKey key) {
         return ServerSteps.of(
                 key,
                 FailurePolicy.MARK_LOST,
@@ -316,8 +319,8 @@ class PlanExecutorTest {
 
     private PlanReport run(Plan plan, StepGuard guard) {
         ServerConnections connections = new ServerConnections(servers);
-        return new PlanExecutor(connections, new ThreadTasks(threads, InstantSource.system()), IMPATIENT)
-                .run(plan, guard, step -> reported.add(step.describe()));
+        return new PlanExecutor(connections, new ThreadTasks(threads, InstantSource.system()), SHORT_TIMEOUTS)
+                .run(plan, guard, step -> progressLines.add(step.describe()));
     }
 
     private static String withoutTimes(String text) {

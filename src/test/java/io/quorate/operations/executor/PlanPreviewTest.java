@@ -34,14 +34,14 @@ class PlanPreviewTest {
     }
 
     @Test
-    void showsTheRegisteredNameOfTheSource() {
-        Annotations named = new Annotations(
+    void showsTheAdvertisedHostNameOfTheSource() {
+        Annotations advertisedHostAnnotations = new Annotations(
                 Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), new TreeMap<>(), "db1.vip");
-        Topology registered = Topology.of(
+        Topology topologyWithAdvertisedHost = Topology.of(
                 topology.name(),
                 topology.members().stream().map(Member::observation).toList(),
-                key -> key.equals(DB1) ? named : Annotations.NONE);
+                key -> key.equals(DB1) ? advertisedHostAnnotations : Annotations.NONE);
         assertThat(statement(topology)).contains("'db1'");
-        assertThat(statement(registered)).contains("'db1.vip'").doesNotContain("'db1'");
+        assertThat(statement(topologyWithAdvertisedHost)).contains("'db1.vip'").doesNotContain("'db1'");
     }
 }

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 class ReplicationStartCheckTest {
 
     private static final InstanceKey REPLICA = Topologies.key("db2");
-    private static final Duration LIMIT = Duration.ofSeconds(10);
-    private static final GtidSet OF_THE_SOURCE_ALONE = GtidSet.parse("33333333-3333-3333-3333-333333333333:1");
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final GtidSet NEW_SOURCE_TRANSACTION = GtidSet.parse("33333333-3333-3333-3333-333333333333:1");
 
     private final FakeServers servers = FakeServers.of(Topologies.parse("""
             db1 primary gtid=1-900
@@ -32,65 +32,67 @@ class ReplicationStartCheckTest {
         }
     }
 
-    private long polls() {
+    private long statusQueryCount() {
         return replica.calls().stream().filter("readStatus"::equals).count();
     }
 
     @Test
     void failsIfATransactionStopsTheReplicaDuringTheSettleTime() throws ServerException {
-        servers.server("db1").commit(OF_THE_SOURCE_ALONE);
-        replica.diverge();
-        replica.receiveAfter(3);
-        assertThat(await(Step.AwaitReplicating.withSettleTime(REPLICA, "", LIMIT)))
+        servers.server("db1").commit(NEW_SOURCE_TRANSACTION);
+        replica.failOnNextTransaction();
+        replica.receiveAfterStatusQueries(3);
+        assertThat(await(Step.AwaitReplicating.withSettleTime(REPLICA, "", TIMEOUT)))
                 .contains("its SQL thread stopped with error 1062: Duplicate entry");
     }
 
     @Test
     void waitsUntilTheReplicaHasAppliedATransaction() throws ServerException {
-        servers.server("db1").commit(OF_THE_SOURCE_ALONE);
-        replica.receiveAfter(3);
-        assertThat(await(Step.AwaitReplicating.withSettleTime(REPLICA, "", LIMIT)))
+        servers.server("db1").commit(NEW_SOURCE_TRANSACTION);
+        replica.receiveAfterStatusQueries(3);
+        assertThat(await(Step.AwaitReplicating.withSettleTime(REPLICA, "", TIMEOUT)))
                 .isEmpty();
-        assertThat(replica.executed().contains(OF_THE_SOURCE_ALONE)).isTrue();
-        assertThat(polls()).isEqualTo(4);
+        assertThat(replica.executed().contains(NEW_SOURCE_TRANSACTION)).isTrue();
+        assertThat(statusQueryCount()).isEqualTo(4);
     }
 
     @Test
     void doesNotWaitForAReplicaThatLacksNothing() throws ServerException {
-        assertThat(await(Step.AwaitReplicating.withSettleTime(REPLICA, "", LIMIT)))
+        assertThat(await(Step.AwaitReplicating.withSettleTime(REPLICA, "", TIMEOUT)))
                 .isEmpty();
-        assertThat(polls()).isEqualTo(1);
+        assertThat(statusQueryCount()).isEqualTo(1);
     }
 
     @Test
-    void inARecoveryThreadsThatRunAreEnough() throws ServerException {
-        servers.server("db1").commit(OF_THE_SOURCE_ALONE);
-        replica.receiveAfter(3);
-        assertThat(await(new Step.AwaitReplicating(REPLICA, "", LIMIT))).isEmpty();
-        assertThat(polls()).isEqualTo(1);
+    void passesOnceBothThreadsRunIfThereIsNoSettleTime() throws ServerException {
+        servers.server("db1").commit(NEW_SOURCE_TRANSACTION);
+        replica.receiveAfterStatusQueries(3);
+        assertThat(await(new Step.AwaitReplicating(REPLICA, "", TIMEOUT))).isEmpty();
+        assertThat(statusQueryCount()).isEqualTo(1);
         assertThat(servers.server("db1").calls()).isEmpty();
     }
 
     @Test
-    void runningThreadsAreNotEnoughBeforeTheSourceHasAcceptedThePosition() throws ServerException {
-        replica.awaitFirstEvent();
+    void failsIfTheThreadsRunButNoEventHasArrivedFromTheSource() throws ServerException {
+        replica.withholdFirstEvent();
         assertThat(await(new Step.AwaitReplicating(REPLICA, "", Duration.ZERO))).isPresent();
     }
 
     @Test
     void doesNotWaitForAnUnreachableSource() throws ServerException {
-        servers.server("db1").die();
+        servers.server("db1").makeUnreachable();
         assertThat(await(new Step.AwaitReplicating(REPLICA, "", Duration.ofHours(1))))
                 .contains("it does not replicate yet, because db1:3306 is unreachable");
-        assertThat(polls()).as("status queries during about one second of waiting").isEqualTo(50);
+        assertThat(statusQueryCount())
+                .as("status queries during about one second of waiting")
+                .isEqualTo(50);
     }
 
     @Test
     void waitsTheFullTimeoutForAReachableSource() throws ServerException {
         replica.stayDisconnected();
-        servers.server("db1").die();
+        servers.server("db1").makeUnreachable();
         await(new Step.AwaitReplicating(REPLICA, "", Duration.ZERO));
-        servers.server("db1").comeUp();
+        servers.server("db1").makeReachable();
         assertThat(await(new Step.AwaitReplicating(REPLICA, "", Duration.ofMillis(100))))
                 .contains("it does not replicate yet: I/O error 2003: cannot connect");
     }

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 
 class EventHandoverTest {
 
-    private static Instance server(String words) {
-        return Topologies.parse("db1 " + words)
+    private static Instance server(String keywords) {
+        return Topologies.parse("db1 " + keywords)
                 .members()
                 .iterator()
                 .next()
@@ -19,7 +19,7 @@ class EventHandoverTest {
     }
 
     @Test
-    void withThePolicyOffNothingMovesAndAWarningIsGiven() {
+    void warnsAndMovesNoEventsIfThePolicyIsOff() {
         EventHandover handover = new EventHandover(server("runs-event=job"), server("has-event=job"), false);
         assertThat(List.of(handover.disablePlan(), handover.enablePlan(), handover.restorePlan()))
                 .allMatch(Plan::isEmpty);

@@ -15,7 +15,7 @@ class PlanTest {
     private static final InstanceKey DB3 = new InstanceKey("db3", 3306);
 
     @Test
-    void printsItselfForADryRun() {
+    void toStringListsTheStagesAndTheirSteps() {
         Plan plan = Plan.of(Stage.of(
                         "Promote db2:3306",
                         ServerSteps.of(

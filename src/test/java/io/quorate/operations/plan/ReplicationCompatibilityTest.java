@@ -15,7 +15,7 @@ class ReplicationCompatibilityTest {
 
     @Test
     void healthySiblingsAreCompatible() {
-        assertThat(reasons("", "")).isEmpty();
+        assertThat(incompatibilities("", "")).isEmpty();
     }
 
     @Test
@@ -27,51 +27,52 @@ class ReplicationCompatibilityTest {
 
     @Test
     void aSourceNeedsABinaryLogAndLogReplicaUpdates() {
-        assertThat(reasons("", "no-binlog")).containsExactly("db3:3306 has no binary log");
-        assertThat(reasons("", "no-log-updates"))
+        assertThat(incompatibilities("", "no-binlog")).containsExactly("db3:3306 has no binary log");
+        assertThat(incompatibilities("", "no-log-updates"))
                 .containsExactly("db3:3306 does not log replicated transactions (log_replica_updates is off)");
-        assertThat(reasons("no-binlog", "")).isEmpty();
+        assertThat(incompatibilities("no-binlog", "")).isEmpty();
     }
 
     @Test
     void anOlderReplicaCannotFollowANewerSource() {
-        assertThat(reasons("version=5.7.22", "version=8.0.31"))
+        assertThat(incompatibilities("version=5.7.22", "version=8.0.31"))
                 .containsExactly("db2:3306 (5.7) is older than db3:3306 (8.0)");
-        assertThat(reasons("version=8.0.31", "version=5.7.22")).isEmpty();
-        assertThat(reasons("version=8.0.12", "version=8.0.31")).isEmpty();
+        assertThat(incompatibilities("version=8.0.31", "version=5.7.22")).isEmpty();
+        assertThat(incompatibilities("version=8.0.12", "version=8.0.31")).isEmpty();
     }
 
     @Test
-    void flavoursDoNotMix() {
-        assertThat(reasons("mariadb", "")).singleElement().asString().contains("their GTIDs differ");
+    void mariaDbCannotReplicateFromMySql() {
+        assertThat(incompatibilities("mariadb", "")).singleElement().asString().contains("their GTIDs differ");
     }
 
     @Test
     void aStatementLoggingReplicaCannotFollowARowLoggingSource() {
-        assertThat(reasons("format=STATEMENT", "format=ROW"))
+        assertThat(incompatibilities("format=STATEMENT", "format=ROW"))
                 .containsExactly("db2:3306 has binlog_format STATEMENT and cannot apply ROW events from db3:3306");
-        assertThat(reasons("format=STATEMENT no-log-updates", "format=ROW")).isEmpty();
-        assertThat(reasons("format=ROW", "format=STATEMENT")).isEmpty();
+        assertThat(incompatibilities("format=STATEMENT no-log-updates", "format=ROW"))
+                .isEmpty();
+        assertThat(incompatibilities("format=ROW", "format=STATEMENT")).isEmpty();
     }
 
     @Test
     void serverIdsAndUuidsMustDiffer() {
-        assertThat(reasons("server-id=7", "server-id=7"))
+        assertThat(incompatibilities("server-id=7", "server-id=7"))
                 .containsExactly("db2:3306 and db3:3306 both have server_id 7");
         String uuid = "uuid=3e11fa47-71ca-11e1-9e33-c80aa9429562";
-        assertThat(reasons(uuid, uuid)).singleElement().asString().contains("both have server_uuid 3e11fa47");
+        assertThat(incompatibilities(uuid, uuid)).singleElement().asString().contains("both have server_uuid 3e11fa47");
     }
 
     @Test
     void aDelayedSourceRequiresAnEquallyDelayedReplica() {
-        assertThat(reasons("", "delay=3600s")).containsExactly("db3:3306 has a configured delay of 3600 s");
-        assertThat(reasons("delay=3600s", "delay=3600s")).isEmpty();
-        assertThat(reasons("", "delay=20s")).isEmpty();
+        assertThat(incompatibilities("", "delay=3600s")).containsExactly("db3:3306 has a configured delay of 3600 s");
+        assertThat(incompatibilities("delay=3600s", "delay=3600s")).isEmpty();
+        assertThat(incompatibilities("", "delay=20s")).isEmpty();
     }
 
     @Test
     void filtersAreCheckedOnlyWhenEnabled() {
-        assertThat(reasons("", "filtered")).isEmpty();
+        assertThat(incompatibilities("", "filtered")).isEmpty();
         Topology topology = siblings("", "filtered");
         ReplicationCompatibility strict = new ReplicationCompatibility(true, Duration.ofSeconds(20), false);
         assertThat(strict.incompatibilities(instance(topology, "db2"), instance(topology, "db3")))
@@ -81,7 +82,7 @@ class ReplicationCompatibilityTest {
     }
 
     @Test
-    void anOlderReplicaMayFollowWhereThatIsAllowed() {
+    void anOlderReplicaMayFollowANewerSourceIfConfigured() {
         Topology topology = siblings("version=5.7.44", "version=8.0.31");
         ReplicationCompatibility lenient = new ReplicationCompatibility(false, Duration.ofSeconds(20), true);
         assertThat(RULES.canReplicateFrom(instance(topology, "db2"), instance(topology, "db3")))
@@ -90,13 +91,13 @@ class ReplicationCompatibilityTest {
                 .isEmpty();
     }
 
-    private static List<String> reasons(String replica, String source) {
-        Topology topology = siblings(replica, source);
+    private static List<String> incompatibilities(String replicaKeywords, String sourceKeywords) {
+        Topology topology = siblings(replicaKeywords, sourceKeywords);
         return RULES.incompatibilities(instance(topology, "db2"), instance(topology, "db3"));
     }
 
-    private static Topology siblings(String second, String third) {
-        return Topologies.parse("db1\n+ db2 " + second + "\n+ db3 " + third);
+    private static Topology siblings(String db2Keywords, String db3Keywords) {
+        return Topologies.parse("db1\n+ db2 " + db2Keywords + "\n+ db3 " + db3Keywords);
     }
 
     private static Instance instance(Topology topology, String name) {

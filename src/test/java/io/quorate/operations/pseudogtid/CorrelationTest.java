@@ -27,8 +27,8 @@ class CorrelationTest {
     private final FakeLogs target = new FakeLogs();
     private final CorrelationCache correlationCache = new CorrelationCache();
     private int eventsPerPage = 3;
-    private List<Kind> kinds = List.of(Kind.BINARY_LOG, Kind.RELAY_LOG);
-    private Runnable onPause = () -> {};
+    private List<Kind> logKinds = List.of(Kind.BINARY_LOG, Kind.RELAY_LOG);
+    private Runnable onSleep = () -> {};
 
     private static String pseudoGtid(int n) {
         return "Query drop view `m`.`asc:%04d`".formatted(n);
@@ -38,11 +38,11 @@ class CorrelationTest {
         return "Query insert " + n;
     }
 
-    private Optional<String> correlate(boolean isRehearsal) throws ServerException {
+    private Optional<String> correlate(boolean isPrecheck) throws ServerException {
         PseudoGtidSettings settings =
                 new PseudoGtidSettings(PseudoGtidPattern.ofSubstring("drop view", "asc:"), List.of(), eventsPerPage);
-        Correlate step = new Correlate(REPLICA, "", TARGET, kinds, settings, Duration.ofSeconds(2), isRehearsal);
-        return new Correlation(step, replica, target, correlationCache, new ManualTasks(() -> onPause.run())).run();
+        Correlate step = new Correlate(REPLICA, "", TARGET, logKinds, settings, Duration.ofSeconds(2), isPrecheck);
+        return new Correlation(step, replica, target, correlationCache, new ManualTasks(() -> onSleep.run())).run();
     }
 
     private void assertMatchesAt(String file, long position) throws ServerException {
@@ -97,7 +97,7 @@ class CorrelationTest {
 
     @Test
     void ignoresUnappliedRelayLogEvents() throws ServerException {
-        kinds = List.of(Kind.RELAY_LOG);
+        logKinds = List.of(Kind.RELAY_LOG);
         replica.relayFile("relay.000005", pseudoGtid(1), row(1), row(2), row(3)).executedUpTo("relay.000005", 34);
         target.file("d.000001", pseudoGtid(1), row(1), row(2));
         assertMatchesAt("d.000001", 34);
@@ -105,7 +105,7 @@ class CorrelationTest {
 
     @Test
     void refusesAPositionInsideAnEvent() throws ServerException {
-        kinds = List.of(Kind.RELAY_LOG);
+        logKinds = List.of(Kind.RELAY_LOG);
         replica.relayFile("relay.000005", pseudoGtid(1), row(1), row(2)).executedUpTo("relay.000005", 30);
         target.file("d.000001", pseudoGtid(1), row(1), row(2), row(3));
         assertThat(correlate(false).orElseThrow())
@@ -124,7 +124,7 @@ class CorrelationTest {
         replica.file("r.000001", pseudoGtid(1), row(1), row(2));
         target.file("d.000001").replicates(true);
         List<String> pendingEvents = new ArrayList<>(List.of(pseudoGtid(1), row(1), row(2), row(3)));
-        onPause = () -> target.write("d.000001", pendingEvents.remove(0));
+        onSleep = () -> target.write("d.000001", pendingEvents.remove(0));
         assertMatchesAt("d.000001", 44);
         assertThat(pendingEvents).isNotEmpty();
     }
@@ -139,7 +139,7 @@ class CorrelationTest {
     }
 
     @Test
-    void aDifferenceShowsBothEvents() throws ServerException {
+    void reportsBothEventsWhenTheLogsDiffer() throws ServerException {
         replica.file("r.000001", pseudoGtid(1), row(1), row(2));
         target.file("d.000001", pseudoGtid(1), row(1), row(3));
         assertThat(correlate(false))
@@ -149,7 +149,7 @@ class CorrelationTest {
     }
 
     @Test
-    void resumesFromTheProgressOfARehearsal() throws ServerException {
+    void resumesWhereThePrecheckStopped() throws ServerException {
         replica.file("r.000001", pseudoGtid(1), row(1));
         target.file("d.000001", pseudoGtid(1)).replicates(true);
         assertThat(correlate(true)).isEmpty();
@@ -162,8 +162,8 @@ class CorrelationTest {
     }
 
     @Test
-    void toleratesARelayLogPurgedSinceTheRehearsal() throws ServerException {
-        kinds = List.of(Kind.RELAY_LOG);
+    void toleratesARelayLogPurgedSinceThePrecheck() throws ServerException {
+        logKinds = List.of(Kind.RELAY_LOG);
         replica.relayFile("relay.000001", pseudoGtid(1), row(1));
         target.file("d.000001", pseudoGtid(1), row(1), pseudoGtid(2), row(2), row(3));
         assertThat(correlate(true)).isEmpty();

@@ -28,15 +28,15 @@ import java.util.TreeMap;
  */
 final class FakeLogs implements LogServer, EmptyLogs {
 
-    private final Map<String, List<BinlogEvent>> binary = new TreeMap<>();
-    private final Map<String, List<BinlogEvent>> relay = new TreeMap<>();
+    private final Map<String, List<BinlogEvent>> binaryLogFiles = new TreeMap<>();
+    private final Map<String, List<BinlogEvent>> relayLogFiles = new TreeMap<>();
     private boolean replicates;
     private BinlogCoordinates executed = BinlogCoordinates.NONE;
     int reads;
 
     /** Creates a binary log with the given events. */
     FakeLogs file(String name, String... lines) {
-        binary.put(name, new ArrayList<>(List.of(formatDescription(name, Kind.BINARY_LOG))));
+        binaryLogFiles.put(name, new ArrayList<>(List.of(formatDescription(name, Kind.BINARY_LOG))));
         return write(name, lines);
     }
 
@@ -47,14 +47,14 @@ final class FakeLogs implements LogServer, EmptyLogs {
 
     /** Creates a relay log with the given events and marks all of them as executed. */
     FakeLogs relayFile(String name, String... lines) {
-        relay.put(name, new ArrayList<>(List.of(formatDescription(name, Kind.RELAY_LOG))));
-        add(relay.get(name), name, Kind.RELAY_LOG, lines);
-        executed = BinlogCoordinates.relay(name, end(relay.get(name)));
+        relayLogFiles.put(name, new ArrayList<>(List.of(formatDescription(name, Kind.RELAY_LOG))));
+        add(relayLogFiles.get(name), name, Kind.RELAY_LOG, lines);
+        executed = BinlogCoordinates.relay(name, end(relayLogFiles.get(name)));
         return this;
     }
 
     private List<BinlogEvent> eventsOf(String name) {
-        return binary.getOrDefault(name, new ArrayList<>());
+        return binaryLogFiles.getOrDefault(name, new ArrayList<>());
     }
 
     FakeLogs executedUpTo(String file, long position) {
@@ -63,8 +63,8 @@ final class FakeLogs implements LogServer, EmptyLogs {
     }
 
     FakeLogs purge(String name) {
-        binary.remove(name);
-        relay.remove(name);
+        binaryLogFiles.remove(name);
+        relayLogFiles.remove(name);
         return this;
     }
 
@@ -79,10 +79,14 @@ final class FakeLogs implements LogServer, EmptyLogs {
 
     private static void add(List<BinlogEvent> events, String file, Kind kind, String... lines) {
         for (String line : lines) {
-            long at = end(events);
-            int blank = line.indexOf(' ');
+            long position = end(events);
+            int spaceIndex = line.indexOf(' ');
             events.add(new BinlogEvent(
-                    new BinlogCoordinates(file, at, kind), line.substring(0, blank), 1, 0, line.substring(blank + 1)));
+                    new BinlogCoordinates(file, position, kind),
+                    line.substring(0, spaceIndex),
+                    1,
+                    0,
+                    line.substring(spaceIndex + 1)));
         }
     }
 
@@ -99,7 +103,7 @@ final class FakeLogs implements LogServer, EmptyLogs {
 
     @Override
     public Optional<BinlogCoordinates> logEnd() {
-        return binary.keySet().stream()
+        return binaryLogFiles.keySet().stream()
                 .reduce((a, b) -> b)
                 .map(name -> BinlogCoordinates.binary(name, end(eventsOf(name))));
     }
@@ -134,7 +138,7 @@ final class FakeLogs implements LogServer, EmptyLogs {
 
     @Override
     public List<BinaryLogFile> list() {
-        return binary.keySet().stream()
+        return binaryLogFiles.keySet().stream()
                 .map(name -> new BinaryLogFile(name, end(eventsOf(name))))
                 .toList();
     }
@@ -142,20 +146,22 @@ final class FakeLogs implements LogServer, EmptyLogs {
     @Override
     public List<BinlogEvent> events(BinlogCoordinates from, String channel, int limit) throws ServerException {
         reads++;
-        List<BinlogEvent> all = (from.kind() == Kind.RELAY_LOG ? relay : binary).get(from.file());
-        if (all == null) {
+        List<BinlogEvent> fileEvents =
+                (from.kind() == Kind.RELAY_LOG ? relayLogFiles : binaryLogFiles).get(from.file());
+        if (fileEvents == null) {
             throw noSuchPosition(from);
         }
         int first = 0;
-        while (first < all.size() && all.get(first).coordinates().position() < Math.max(4, from.position())) {
+        while (first < fileEvents.size()
+                && fileEvents.get(first).coordinates().position() < Math.max(4, from.position())) {
             first++;
         }
-        boolean isEventStart =
-                first < all.size() && all.get(first).coordinates().position() == Math.max(4, from.position());
+        boolean isEventStart = first < fileEvents.size()
+                && fileEvents.get(first).coordinates().position() == Math.max(4, from.position());
         if (!isEventStart) {
             throw noSuchPosition(from);
         }
-        return all.subList(first, Math.min(all.size(), first + limit));
+        return fileEvents.subList(first, Math.min(fileEvents.size(), first + limit));
     }
 
     private static ServerException noSuchPosition(BinlogCoordinates from) {

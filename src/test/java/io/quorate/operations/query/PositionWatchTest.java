@@ -29,7 +29,7 @@ class PositionWatchTest {
     private CompletionStage<Checked<BinlogCoordinates>> watch(String channel, String server, long position) {
         Topology topology = Topologies.parse("db1 primary\n+ db2 read=bin.000002:900 exec=bin.000002:900");
         FakeServers servers = FakeServers.of(topology);
-        servers.server("db2").nameChannel(channel);
+        servers.server("db2").setChannelName(channel);
         OperationServices services = new OperationServices(
                 "node1",
                 new FakeLog(),

@@ -17,8 +17,8 @@ class BinlogPurgeTest {
 
     private final FakeLogs logs = new FakeLogs();
 
-    private Optional<String> purge(String file, OptionalInt mostReaders) throws ServerException {
-        return ActionCalls.purge(logs, new ServerAction.PurgeBinaryLogs(file, mostReaders));
+    private Optional<String> purge(String file, OptionalInt maxReaders) throws ServerException {
+        return ActionCalls.purge(logs, new ServerAction.PurgeBinaryLogs(file, maxReaders));
     }
 
     @Test
@@ -28,7 +28,7 @@ class BinlogPurgeTest {
     }
 
     @Test
-    void namesUnknownReaders() throws ServerException {
+    void refusesAndListsTheHostsIfAnUnknownClientReadsTheBinlog() throws ServerException {
         assertThat(purge("bin.000002", OptionalInt.of(1)))
                 .contains("2 read its binary log, 1 of them are known replicas; the readers' hosts: [db2, backup]");
         assertThat(logs.files).hasSize(3);
@@ -36,7 +36,7 @@ class BinlogPurgeTest {
     }
 
     @Test
-    void namesTheExistingFiles() throws ServerException {
+    void listsTheExistingFilesIfTheGivenFileIsMissing() throws ServerException {
         assertThat(purge("bin.000009", OptionalInt.empty()))
                 .contains("it has no binary log bin.000009; it has bin.000001 to bin.000003");
     }

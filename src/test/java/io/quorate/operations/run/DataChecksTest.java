@@ -21,13 +21,13 @@ class DataChecksTest {
 
     private static final Operation MOVE = new Relocate(key("db3"), key("db2"));
 
-    private static Optional<Refusal> refusal(String replica) {
+    private static Optional<Refusal> refusal(String replicaKeywords) {
         Topology topology = Topologies.parse("""
                 * mariadb
                 db1 primary server-id=1 gtid=0-3-35,0-1-40,1-3-2
                 + db2 server-id=2 gtid=0-3-35,0-1-40,1-3-2
                 + db3 stopped\
-                """ + " " + replica);
+                """ + " " + replicaKeywords);
         PlanningResult.Ready ready =
                 (PlanningResult.Ready) MOVE.plan(new PlanContext(topology, OperationPolicy.DEFAULTS, Topologies.NOW));
         try (ServerConnections connections = new ServerConnections(FakeServers.of(topology))) {
@@ -36,7 +36,7 @@ class DataChecksTest {
     }
 
     @Test
-    void aReplicaIsNotMovedWhereItWouldSkipItsOwnEvents() {
+    void refusesAMoveIfTheReplicaWouldSkipEventsWithItsOwnServerId() {
         assertThat(refusal("server-id=3 gtid=0-3-5,1-3-2")).hasValueSatisfying(refusal -> {
             assertThat(refusal.code()).isEqualTo(RefusalCode.CANNOT_REPLICATE);
             assertThat(refusal.reason()).endsWith(": 0-3-35");
@@ -44,7 +44,7 @@ class DataChecksTest {
     }
 
     @Test
-    void aDomainThatItLacksEntirelyCounts() {
+    void refusesAMoveIfTheSkippedEventsAreInADomainThatTheReplicaLacks() {
         assertThat(refusal("server-id=3 gtid=0-3-35"))
                 .map(Refusal::reason)
                 .get()
@@ -53,12 +53,12 @@ class DataChecksTest {
     }
 
     @Test
-    void aNewServerIdIsTheRemedy() {
+    void allowsTheMoveIfTheReplicaHasANewServerId() {
         assertThat(refusal("server-id=9 gtid=0-3-5")).isEmpty();
     }
 
     @Test
-    void aResetBinaryLogIsNoObstacleWhenThePositionIsPastItsOwnEvents() {
+    void allowsTheMoveIfTheReplicasPositionIsPastItsOwnEvents() {
         assertThat(refusal("server-id=3 gtid=0-1-38,1-3-2")).isEmpty();
     }
 }

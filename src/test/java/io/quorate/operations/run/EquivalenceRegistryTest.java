@@ -13,28 +13,36 @@ class EquivalenceRegistryTest {
 
     private static final Instant NOW = Instant.parse("2026-01-01T12:00:00Z");
 
-    private final EquivalenceRegistry book = new EquivalenceRegistry();
+    private final EquivalenceRegistry registry = new EquivalenceRegistry();
 
-    private static ServerCoordinates place(String host, long position) {
+    private static ServerCoordinates coordinatesOn(String host, long position) {
         return new ServerCoordinates(new InstanceKey(host, 3306), "", BinlogCoordinates.binary("bin.000001", position));
     }
 
     @Test
-    void isReadBothWays() {
-        book.add(place("db1", 10), place("db2", 20), NOW);
-        assertThat(book.of(place("db1", 10).server(), place("db1", 10).coordinates()))
-                .containsExactly(place("db2", 20));
-        assertThat(book.of(place("db2", 20).server(), place("db2", 20).coordinates()))
-                .containsExactly(place("db1", 10));
-        assertThat(book.of(place("db1", 11).server(), place("db1", 11).coordinates()))
+    void findsEquivalentCoordinatesInBothDirections() {
+        registry.add(coordinatesOn("db1", 10), coordinatesOn("db2", 20), NOW);
+        assertThat(registry.of(
+                        coordinatesOn("db1", 10).server(),
+                        coordinatesOn("db1", 10).coordinates()))
+                .containsExactly(coordinatesOn("db2", 20));
+        assertThat(registry.of(
+                        coordinatesOn("db2", 20).server(),
+                        coordinatesOn("db2", 20).coordinates()))
+                .containsExactly(coordinatesOn("db1", 10));
+        assertThat(registry.of(
+                        coordinatesOn("db1", 11).server(),
+                        coordinatesOn("db1", 11).coordinates()))
                 .isEmpty();
     }
 
     @Test
-    void forgetsAfterADay() {
-        book.add(place("db1", 10), place("db2", 20), NOW);
-        book.add(place("db1", 11), place("db2", 21), NOW.plus(Duration.ofHours(25)));
-        assertThat(book.of(place("db1", 10).server(), place("db1", 10).coordinates()))
+    void entriesExpireAfterADay() {
+        registry.add(coordinatesOn("db1", 10), coordinatesOn("db2", 20), NOW);
+        registry.add(coordinatesOn("db1", 11), coordinatesOn("db2", 21), NOW.plus(Duration.ofHours(25)));
+        assertThat(registry.of(
+                        coordinatesOn("db1", 10).server(),
+                        coordinatesOn("db1", 10).coordinates()))
                 .isEmpty();
     }
 }

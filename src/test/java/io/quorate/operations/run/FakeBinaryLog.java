@@ -7,6 +7,6 @@ record FakeBinaryLog(FakeServer server) implements EmptyLogs {
 
     @Override
     public void writePseudoGtid(String statement) throws ServerException {
-        server.enter("write " + statement);
+        server.beginCall("write " + statement);
     }
 }

@@ -29,14 +29,14 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class FakeServer {
 
-    private static final ReplicationError REFUSED = new ReplicationError(2003, "cannot connect");
-    private static final ReplicationError DUPLICATE = new ReplicationError(1062, "Duplicate entry");
+    private static final ReplicationError CONNECT_ERROR = new ReplicationError(2003, "cannot connect");
+    private static final ReplicationError DUPLICATE_KEY_ERROR = new ReplicationError(1062, "Duplicate entry");
 
     /** The age that the server reports for its I/O error. */
     public volatile Optional<Duration> ioErrorAge = Optional.of(Duration.ZERO);
 
     /** If set, status queries hang until their connection is closed, and the gateway reports this reply wait time. */
-    public volatile Optional<Duration> silence = Optional.empty();
+    public volatile Optional<Duration> replyWaitTime = Optional.empty();
 
     private Optional<String> channelName = Optional.empty();
 
@@ -44,18 +44,18 @@ public final class FakeServer {
     private final Instance instance;
     private final List<String> calls = new ArrayList<>();
     private final Map<String, Runnable> before = new HashMap<>();
-    private final Map<String, ServerException> failing = new HashMap<>();
+    private final Map<String, ServerException> failuresByCall = new HashMap<>();
     private final CountDownLatch closed = new CountDownLatch(1);
     private Optional<GtidSet> executed;
     private Optional<GtidSet> received;
     private Optional<InstanceKey> source;
-    private boolean ioRuns;
-    private boolean sqlRuns;
+    private boolean isIoThreadRunning;
+    private boolean isSqlThreadRunning;
     private boolean isConnected;
-    private boolean isPatient;
-    private int looksWithoutReceiving;
-    private Optional<BinlogCoordinates> place = Optional.empty();
-    private boolean holdsApplying;
+    private boolean staysDisconnected;
+    private int statusQueriesBeforeReceiving;
+    private Optional<BinlogCoordinates> executedCoordinates = Optional.empty();
+    private boolean isApplierPaused;
     private volatile boolean awaitsFirstEvent;
     volatile boolean endsWaitsEarly;
     private volatile boolean waitsInRealTime;
@@ -65,9 +65,9 @@ public final class FakeServer {
     private ReplicationError sqlError = ReplicationError.NONE;
     private boolean isUp;
     private boolean readOnly;
-    private boolean isTurningAway;
-    private Optional<ReplicationChannel> template;
-    private List<BusyClient> busy = List.of();
+    private boolean isOfflineMode;
+    private Optional<ReplicationChannel> channelTemplate;
+    private List<BusyClient> busyClients = List.of();
     private Optional<Cloning> cloning = Optional.empty();
     private volatile long netTimeout = 47;
 
@@ -78,21 +78,22 @@ public final class FakeServer {
         this.executed = instance.gtid().executed();
         this.received = instance.channel().flatMap(ReplicationChannel::retrievedGtids);
         this.source = instance.channel().map(ReplicationChannel::source);
-        this.ioRuns =
+        this.isIoThreadRunning =
                 instance.channel().map(c -> c.ioThread() != ThreadState.STOPPED).orElse(false);
-        this.sqlRuns = instance.channel().map(c -> c.sqlThread().isRunning()).orElse(false);
+        this.isSqlThreadRunning =
+                instance.channel().map(c -> c.sqlThread().isRunning()).orElse(false);
         this.readOnly = instance.isReadOnly();
-        this.template = instance.channel();
+        this.channelTemplate = instance.channel();
     }
 
     // Called by tests.
 
     /** Makes the server unreachable. */
-    public synchronized void die() {
+    public synchronized void makeUnreachable() {
         isUp = false;
     }
 
-    public synchronized void comeUp() {
+    public synchronized void makeReachable() {
         isUp = true;
     }
 
@@ -106,12 +107,12 @@ public final class FakeServer {
 
     /** Makes every later call with this name fail. */
     public synchronized void failOn(String call, ProbeFailure.Kind kind) {
-        failing.put(call, error(kind, key + " was told to fail at " + call));
+        failuresByCall.put(call, error(kind, key + " was told to fail at " + call));
     }
 
     /** Lets calls with this name succeed again. */
-    public synchronized void mend(String call) {
-        failing.remove(call);
+    public synchronized void stopFailing(String call) {
+        failuresByCall.remove(call);
     }
 
     /** Runs the action once, before the next call of this name. */
@@ -132,19 +133,19 @@ public final class FakeServer {
     }
 
     /** Leaves received transactions unapplied in the relay logs. */
-    public synchronized void holdApplying() {
-        holdsApplying = true;
+    public synchronized void pauseApplier() {
+        isApplierPaused = true;
     }
 
     /** Until {@link #unblock}, the SQL thread is blocked. Depending on the cause, it applies nothing, cannot be stopped, or both. */
     public synchronized void block(Blockage cause) {
         blockage = Optional.of(cause);
-        holdsApplying = cause != Blockage.BACKUP_LOCK;
+        isApplierPaused = cause != Blockage.BACKUP_LOCK;
     }
 
     public synchronized void unblock() {
         blockage = Optional.empty();
-        holdsApplying = false;
+        isApplierPaused = false;
     }
 
     /** Makes an unsuccessful wait last for its full timeout instead of returning at once. */
@@ -153,7 +154,7 @@ public final class FakeServer {
     }
 
     /** Makes the I/O thread report that it is connected but has received no event from the source. */
-    public void awaitFirstEvent() {
+    public void withholdFirstEvent() {
         awaitsFirstEvent = true;
     }
 
@@ -162,7 +163,7 @@ public final class FakeServer {
         endsWaitsEarly = true;
     }
 
-    boolean endWait(boolean isDone, Duration limit) {
+    boolean finishWait(boolean isDone, Duration limit) {
         if (!isDone && waitsInRealTime) {
             LockSupport.parkNanos(limit.toNanos());
         }
@@ -187,8 +188,9 @@ public final class FakeServer {
     }
 
     /** MySQL changes host and port while only the SQL thread runs, and keeps the relay logs. */
-    synchronized boolean redirectReceiver(InstanceKey to) {
-        boolean isPossible = sqlRuns && !ioRuns && !instance.version().isMariaDb();
+    synchronized boolean changeSourceKeepingRelayLogs(InstanceKey to) {
+        boolean isPossible =
+                isSqlThreadRunning && !isIoThreadRunning && !instance.version().isMariaDb();
         if (isPossible) {
             source = Optional.of(to);
         }
@@ -196,32 +198,32 @@ public final class FakeServer {
     }
 
     /** Makes the next new transaction stop the SQL thread with a duplicate-key error. */
-    public synchronized void diverge() {
+    public synchronized void failOnNextTransaction() {
         isDiverged = true;
     }
 
     /** Keeps the I/O thread disconnected until a reconnect is requested, as a long retry interval would. */
     public synchronized void stayDisconnected() {
-        isPatient = true;
+        staysDisconnected = true;
     }
 
     synchronized void retryNow() {
-        isPatient = false;
+        staysDisconnected = false;
     }
 
     /** The source's transactions arrive only after this many status queries. */
-    public synchronized void receiveAfter(int looks) {
-        looksWithoutReceiving = looks;
+    public synchronized void receiveAfterStatusQueries(int statusQueries) {
+        statusQueriesBeforeReceiving = statusQueries;
     }
 
     /** Sets the executed coordinates in the source's binary log. */
-    public synchronized void executeTo(BinlogCoordinates end) {
-        place = Optional.of(end);
+    public synchronized void setExecutedCoordinates(BinlogCoordinates end) {
+        executedCoordinates = Optional.of(end);
     }
 
     /** Stops the I/O thread, as an operator would. */
-    public synchronized void stopReceiving() {
-        threads(true, false, false);
+    public synchronized void stopIoThread() {
+        setThreadsRunning(true, false, false);
     }
 
     /** Commits the transactions on this server, as a client would. */
@@ -231,16 +233,16 @@ public final class FakeServer {
 
     /** Starts both replication threads, as an operator would. */
     public synchronized void startReplicating() {
-        threads(true, true, true);
+        setThreadsRunning(true, true, true);
     }
 
     /** Sets the sessions that are running statements. */
-    public synchronized void busyWith(List<BusyClient> clients) {
-        busy = List.copyOf(clients);
+    public synchronized void setBusyClients(List<BusyClient> clients) {
+        busyClients = List.copyOf(clients);
     }
 
     /** Without this call, the server has no clone plugin. */
-    public synchronized void clonesBy(Cloning plugin) {
+    public synchronized void setClonePlugin(Cloning plugin) {
         cloning = Optional.of(plugin);
     }
 
@@ -248,8 +250,8 @@ public final class FakeServer {
         return cloning.orElseThrow(() -> new UnsupportedOperationException(key + " has no clone plugin"));
     }
 
-    synchronized List<BusyClient> busy() {
-        return busy;
+    synchronized List<BusyClient> busyClients() {
+        return busyClients;
     }
 
     public synchronized List<String> calls() {
@@ -257,11 +259,11 @@ public final class FakeServer {
     }
 
     public synchronized boolean isWritable() {
-        return !readOnly && !isTurningAway;
+        return !readOnly && !isOfflineMode;
     }
 
-    synchronized void turnAway(boolean isWanted) {
-        isTurningAway = isWanted;
+    synchronized void setOfflineMode(boolean enabled) {
+        isOfflineMode = enabled;
     }
 
     public synchronized Optional<InstanceKey> source() {
@@ -269,30 +271,30 @@ public final class FakeServer {
     }
 
     public synchronized boolean isReplicating() {
-        return source.isPresent() && ioRuns && sqlRuns;
+        return source.isPresent() && isIoThreadRunning && isSqlThreadRunning;
     }
 
     public synchronized boolean isIoRunning() {
-        return ioRuns;
+        return isIoThreadRunning;
     }
 
     public synchronized GtidSet executed() {
         return executed.orElseThrow();
     }
 
-    public synchronized void nameChannel(String name) {
+    public synchronized void setChannelName(String name) {
         channelName = Optional.of(name);
     }
 
     /** The channel to use if this server becomes a replica. */
-    synchronized void mayFollowLike(ReplicationChannel other) {
-        template = template.or(() -> Optional.of(other));
+    synchronized void setDefaultChannelTemplate(ReplicationChannel other) {
+        channelTemplate = channelTemplate.or(() -> Optional.of(other));
     }
 
     // Called by gateways.
 
     /** Records the call, runs the action registered for it, and throws if the server is down or the call must fail. */
-    void enter(String call) throws ServerException {
+    void beginCall(String call) throws ServerException {
         Runnable action;
         synchronized (this) {
             calls.add(call);
@@ -305,7 +307,7 @@ public final class FakeServer {
             if (!isUp) {
                 throw error(ProbeFailure.Kind.REFUSED, key + " refused or broke the connection");
             }
-            ServerException failure = failing.get(nameOf(call));
+            ServerException failure = failuresByCall.get(nameOf(call));
             if (failure != null) {
                 throw failure;
             }
@@ -313,8 +315,8 @@ public final class FakeServer {
     }
 
     private static String nameOf(String call) {
-        int blank = call.indexOf(' ');
-        return blank < 0 ? call : call.substring(0, blank);
+        int spaceIndex = call.indexOf(' ');
+        return spaceIndex < 0 ? call : call.substring(0, spaceIndex);
     }
 
     private static ServerException error(ProbeFailure.Kind kind, String message) {
@@ -331,8 +333,8 @@ public final class FakeServer {
     }
 
     /** Returns the state that a probe would read now. */
-    synchronized Instance seen() {
-        ReplicationStatus now = status();
+    synchronized Instance probeResult() {
+        ReplicationStatus currentStatus = status();
         return new Instance(
                 instance.key(),
                 instance.alias(),
@@ -345,10 +347,10 @@ public final class FakeServer {
                 instance.binaryLog(),
                 new GtidState(
                         instance.gtid().mode(),
-                        now.executed(),
+                        currentStatus.executed(),
                         instance.gtid().purged(),
                         instance.gtid().errant()),
-                now.channels(),
+                currentStatus.channels(),
                 instance.lag(),
                 instance.semiSync(),
                 instance.group(),
@@ -369,17 +371,17 @@ public final class FakeServer {
     }
 
     /** Receives the source's transactions and applies them, as far as the thread states and faults allow. */
-    synchronized void follow(boolean isSourceUp, Optional<GtidSet> fromSource) {
-        isConnected = isSourceUp && !isPatient;
-        if (looksWithoutReceiving > 0) {
-            looksWithoutReceiving--;
-        } else if (ioRuns && fromSource.isPresent()) {
+    synchronized void advanceReplication(boolean isSourceUp, Optional<GtidSet> fromSource) {
+        isConnected = isSourceUp && !staysDisconnected;
+        if (statusQueriesBeforeReceiving > 0) {
+            statusQueriesBeforeReceiving--;
+        } else if (isIoThreadRunning && fromSource.isPresent()) {
             received = Optional.of(received.map(r -> r.union(fromSource.get())).orElse(fromSource.get()));
         }
-        if (sqlRuns && !holdsApplying && received.isPresent() && executed.isPresent()) {
+        if (isSqlThreadRunning && !isApplierPaused && received.isPresent() && executed.isPresent()) {
             if (isDiverged && !executed.get().contains(received.get())) {
-                sqlRuns = false;
-                sqlError = DUPLICATE;
+                isSqlThreadRunning = false;
+                sqlError = DUPLICATE_KEY_ERROR;
                 return;
             }
             executed = Optional.of(executed.get().union(received.get()));
@@ -394,65 +396,66 @@ public final class FakeServer {
         return executed.flatMap(e -> received.map(e::contains)).orElse(true);
     }
 
-    synchronized void threads(boolean io, boolean sql, boolean running) {
+    synchronized void setThreadsRunning(boolean io, boolean sql, boolean running) {
         sqlError = running && sql ? ReplicationError.NONE : sqlError;
-        ioRuns = io ? running : ioRuns;
-        sqlRuns = sql ? running : sqlRuns;
+        isIoThreadRunning = io ? running : isIoThreadRunning;
+        isSqlThreadRunning = sql ? running : isSqlThreadRunning;
     }
 
     synchronized void changeSource(InstanceKey to, Optional<BinlogCoordinates> from) {
-        if (ioRuns || sqlRuns) {
+        if (isIoThreadRunning || isSqlThreadRunning) {
             throw new IllegalStateException(key + " changes its source while it replicates");
         }
         source = Optional.of(to);
-        place = from;
+        executedCoordinates = from;
         received = received.map(r -> r.subtract(r));
     }
 
     synchronized void reset() {
-        if (ioRuns || sqlRuns) {
+        if (isIoThreadRunning || isSqlThreadRunning) {
             throw new IllegalStateException(key + " is reset while it replicates");
         }
         source = Optional.empty();
         received = Optional.empty();
     }
 
-    synchronized void readOnly(boolean value) {
+    synchronized void setReadOnly(boolean value) {
         readOnly = value;
     }
 
     synchronized ReplicationStatus status() {
-        List<ReplicationChannel> channels = source.flatMap(from -> template.map(form -> channel(form, from)))
+        List<ReplicationChannel> channels = source.flatMap(
+                        from -> channelTemplate.map(baseChannel -> channel(baseChannel, from)))
                 .map(List::of)
                 .orElse(List.of());
         return new ReplicationStatus(channels, executed, readOnly, false);
     }
 
     private ThreadState ioThread() {
-        if (!ioRuns) {
+        if (!isIoThreadRunning) {
             return ThreadState.STOPPED;
         }
         return isConnected ? ThreadState.RUNNING : ThreadState.CONNECTING;
     }
 
-    private ReplicationChannel channel(ReplicationChannel template, InstanceKey from) {
+    private ReplicationChannel channel(ReplicationChannel channelTemplate, InstanceKey from) {
         return new ReplicationChannel(
-                channelName.orElse(template.name()),
+                channelName.orElse(channelTemplate.name()),
                 from,
-                template.sourceUuid(),
-                template.user(),
+                channelTemplate.sourceUuid(),
+                channelTemplate.user(),
                 ioThread(),
-                sqlRuns ? ThreadState.RUNNING : ThreadState.STOPPED,
-                ioThread() == ThreadState.CONNECTING ? REFUSED : ReplicationError.NONE,
+                isSqlThreadRunning ? ThreadState.RUNNING : ThreadState.STOPPED,
+                ioThread() == ThreadState.CONNECTING ? CONNECT_ERROR : ReplicationError.NONE,
                 sqlError,
-                awaitsFirstEvent ? BinlogCoordinates.NONE : template.readCoordinates(),
-                place.orElse(template.executedCoordinates()),
-                template.relayCoordinates(),
+                awaitsFirstEvent ? BinlogCoordinates.NONE : channelTemplate.readCoordinates(),
+                executedCoordinates.orElse(channelTemplate.executedCoordinates()),
+                channelTemplate.relayCoordinates(),
                 received,
-                template.gtidMode(),
-                template.lag(),
-                template.configuredDelay(),
-                template.isFiltered(),
-                template.security());
+                channelTemplate.gtidMode(),
+                channelTemplate.lag(),
+                channelTemplate.configuredDelay(),
+                channelTemplate.isFiltered(),
+                channelTemplate.security());
     }
 }

@@ -52,7 +52,8 @@ public final class FakeServers implements ServerGateways {
                 .flatMap(member -> member.instance().stream())
                 .flatMap(instance -> instance.channel().stream())
                 .findFirst()
-                .ifPresent(channel -> fakes.servers.values().forEach(server -> server.mayFollowLike(channel)));
+                .ifPresent(
+                        channel -> fakes.servers.values().forEach(server -> server.setDefaultChannelTemplate(channel)));
         return fakes;
     }
 
@@ -65,35 +66,36 @@ public final class FakeServers implements ServerGateways {
     }
 
     /** A count above one means a split brain. */
-    public long writableAndUp() {
+    public long countWritableReachableServers() {
         return servers.values().stream().filter(s -> s.isUp() && s.isWritable()).count();
     }
 
     /** Returns the cluster as probes would see it now. Reachable servers without a source are left out. */
-    public Topology observed(String name, Instant now) {
-        List<Observation> seen = new ArrayList<>();
+    public Topology observedTopology(String name, Instant now) {
+        List<Observation> observations = new ArrayList<>();
         for (FakeServer server : servers.values()) {
-            settle(server);
-            Observation known = Observation.unprobed(server.key).succeeded(server.seen(), now, now);
-            boolean hasLeft = server.isUp() && server.source().isEmpty();
-            if (!hasLeft) {
-                seen.add(
+            advanceReplication(server);
+            Observation observation = Observation.unprobed(server.key).succeeded(server.probeResult(), now, now);
+            boolean isDetached = server.isUp() && server.source().isEmpty();
+            if (!isDetached) {
+                observations.add(
                         server.isUp()
-                                ? known
-                                : known.failed(
+                                ? observation
+                                : observation.failed(
                                         new ProbeFailure(ProbeFailure.Kind.REFUSED, "refused", false), now, now));
             }
         }
-        return Topology.of(name, seen, key -> Annotations.NONE);
+        return Topology.of(name, observations, key -> Annotations.NONE);
     }
 
-    private void settle(FakeServer replica) {
+    private void advanceReplication(FakeServer replica) {
         Optional<FakeServer> source = replica.source()
                 .map(InstanceKey::toString)
                 .flatMap(name -> servers.values().stream()
                         .filter(s -> s.key.toString().equals(name))
                         .findFirst());
-        replica.follow(source.map(FakeServer::isUp).orElse(false), source.flatMap(FakeServer::executedIfUp));
+        replica.advanceReplication(
+                source.map(FakeServer::isUp).orElse(false), source.flatMap(FakeServer::executedIfUp));
     }
 
     @Override
@@ -103,7 +105,7 @@ public final class FakeServers implements ServerGateways {
 
     @Override
     public ServerGateway forOperations(InstanceKey key) {
-        return new Line(server(key));
+        return new FakeGateway(server(key));
     }
 
     @Override
@@ -111,12 +113,12 @@ public final class FakeServers implements ServerGateways {
         return forOperations(key);
     }
 
-    private final class Line implements ServerGateway {
+    private final class FakeGateway implements ServerGateway {
 
         private final FakeServer server;
         private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
 
-        Line(FakeServer server) {
+        FakeGateway(FakeServer server) {
             this.server = server;
         }
 
@@ -127,58 +129,58 @@ public final class FakeServers implements ServerGateways {
 
         @Override
         public void ping(Duration timeout) throws ServerException {
-            server.enter("ping");
+            server.beginCall("ping");
         }
 
         @Override
         public Instance probe() throws ServerException {
-            server.enter("probe");
-            settle(server);
-            return server.seen();
+            server.beginCall("probe");
+            advanceReplication(server);
+            return server.probeResult();
         }
 
         @Override
         public ReplicationStatus readStatus() throws ServerException {
-            if (server.silence.isPresent()) {
+            if (server.replyWaitTime.isPresent()) {
                 closed.join();
             }
-            server.enter("readStatus");
+            server.beginCall("readStatus");
 
-            settle(server);
+            advanceReplication(server);
             return server.status();
         }
 
         @Override
         public Optional<BinlogCoordinates> readBinlogEnd() throws ServerException {
-            server.enter("readLogEnd");
+            server.beginCall("readLogEnd");
             return Optional.of(server.instance().binaryLog().coordinates()).filter(c -> !c.isEmpty());
         }
 
         @Override
         public void startUntil(String channel, BinlogCoordinates until) throws ServerException {
-            server.enter("startUntil " + until);
-            server.threads(true, false, true);
+            server.beginCall("startUntil " + until);
+            server.setThreadsRunning(true, false, true);
         }
 
         @Override
         public void stopReplication(String channel, ReplicationThreads threads) throws ServerException {
-            server.enter("stop " + threads);
+            server.beginCall("stop " + threads);
             if (threads != ReplicationThreads.IO) {
                 server.requireStoppable();
             }
-            server.threads(threads != ReplicationThreads.SQL, threads != ReplicationThreads.IO, false);
+            server.setThreadsRunning(threads != ReplicationThreads.SQL, threads != ReplicationThreads.IO, false);
         }
 
         @Override
         public void startReplication(String channel, ReplicationThreads threads) throws ServerException {
-            server.enter("start " + threads);
-            server.threads(threads != ReplicationThreads.SQL, threads != ReplicationThreads.IO, true);
-            settle(server);
+            server.beginCall("start " + threads);
+            server.setThreadsRunning(threads != ReplicationThreads.SQL, threads != ReplicationThreads.IO, true);
+            advanceReplication(server);
         }
 
         @Override
         public void restoreNetTimeout(long lowered, long original) throws ServerException {
-            server.enter("restoreNetTimeout " + original);
+            server.beginCall("restoreNetTimeout " + original);
         }
 
         @Override
@@ -199,7 +201,7 @@ public final class FakeServers implements ServerGateways {
 
         @Override
         public Optional<Duration> replyWaitTime() {
-            return server.silence;
+            return server.replyWaitTime;
         }
 
         @Override
@@ -213,29 +215,29 @@ public final class FakeServers implements ServerGateways {
             startReplication(channel, ReplicationThreads.IO);
             return server.status()
                     .channel(channel)
-                    .filter(link -> link.ioThread().isRunning())
+                    .filter(replicationChannel -> replicationChannel.ioThread().isRunning())
                     .isPresent();
         }
 
         @Override
         public boolean awaitRelayLogsApplied(String channel, Duration timeout) throws ServerException {
-            server.enter("awaitApplied");
-            settle(server);
-            return server.endWait(server.hasApplied(), timeout);
+            server.beginCall("awaitApplied");
+            advanceReplication(server);
+            return server.finishWait(server.hasApplied(), timeout);
         }
 
         @Override
         public boolean awaitExecuted(GtidSet set, Duration timeout) throws ServerException {
-            server.enter("awaitExecuted " + set.toLine());
-            settle(server);
-            return server.endWait(server.endsWaitsEarly || server.executed().contains(set), timeout);
+            server.beginCall("awaitExecuted " + set.toLine());
+            advanceReplication(server);
+            return server.finishWait(server.endsWaitsEarly || server.executed().contains(set), timeout);
         }
 
         @Override
         public void changeSource(String channel, SourceChange change) throws ServerException {
-            server.enter("changeSource " + change.source());
+            server.beginCall("changeSource " + change.source());
             if (change.positioning() == SourceChange.Positioning.UNCHANGED
-                    && server.redirectReceiver(change.source())) {
+                    && server.changeSourceKeepingRelayLogs(change.source())) {
                 return;
             }
             server.changeSource(change.source(), change.coordinates());
@@ -243,24 +245,24 @@ public final class FakeServers implements ServerGateways {
 
         @Override
         public void resetReplication(String channel) throws ServerException {
-            server.enter("reset");
+            server.beginCall("reset");
             server.reset();
         }
 
         @Override
         public void setReadOnly(boolean readOnly, boolean withSuper, Duration lockWaitTimeout) throws ServerException {
-            server.enter("setReadOnly " + readOnly);
-            server.readOnly(readOnly);
+            server.beginCall("setReadOnly " + readOnly);
+            server.setReadOnly(readOnly);
         }
 
         @Override
         public void setSemiSyncSource(boolean enabled) throws ServerException {
-            server.enter("setSemiSyncSource " + enabled);
+            server.beginCall("setSemiSyncSource " + enabled);
         }
 
         @Override
         public void setSemiSyncReplica(boolean enabled) throws ServerException {
-            server.enter("setSemiSyncReplica " + enabled);
+            server.beginCall("setSemiSyncReplica " + enabled);
         }
 
         @Override
@@ -270,17 +272,17 @@ public final class FakeServers implements ServerGateways {
 
         @Override
         public void configureSemiSync(SemiSyncSettings settings) throws ServerException {
-            server.enter("configureSemiSync " + settings);
+            server.beginCall("configureSemiSync " + settings);
         }
 
         @Override
         public void enableEvents(List<ScheduledEvents.Name> events) throws ServerException {
-            server.enter("enableEvents " + events);
+            server.beginCall("enableEvents " + events);
         }
 
         @Override
         public void disableEvents(List<ScheduledEvents.Name> events) throws ServerException {
-            server.enter("disableEvents " + events);
+            server.beginCall("disableEvents " + events);
         }
 
         @Override
@@ -308,31 +310,31 @@ public final class FakeServers implements ServerGateways {
 
                 @Override
                 public List<BusyClient> busy(Duration minAge) throws ServerException {
-                    server.enter("busy");
-                    return server.busy();
+                    server.beginCall("busy");
+                    return server.busyClients();
                 }
 
                 @Override
                 public void setOfflineMode(boolean enabled) throws ServerException {
-                    server.enter("turnAway " + enabled);
-                    server.turnAway(enabled);
+                    server.beginCall("setOfflineMode " + enabled);
+                    server.setOfflineMode(enabled);
                 }
 
                 @Override
                 public int disconnect() throws ServerException {
-                    server.enter("disconnect");
+                    server.beginCall("disconnect");
                     return 0;
                 }
 
                 @Override
                 public boolean isSetReadOnlyPending() throws ServerException {
-                    server.enter("isClosingAwaited");
+                    server.beginCall("isClosingAwaited");
                     return false;
                 }
 
                 @Override
                 public Optional<Boolean> hasReplicationPrivilege(String user) throws ServerException {
-                    server.enter("mayReplicate");
+                    server.beginCall("mayReplicate");
                     return Optional.empty();
                 }
             };
@@ -343,12 +345,12 @@ public final class FakeServers implements ServerGateways {
             return new ChannelSettings() {
                 @Override
                 public void setDelay(String channel, Duration delay) throws ServerException {
-                    server.enter("setDelay " + delay.toSeconds());
+                    server.beginCall("setDelay " + delay.toSeconds());
                 }
 
                 @Override
                 public Optional<ReplicationCredentials> readCredentials(String channel) throws ServerException {
-                    server.enter("readCredentials");
+                    server.beginCall("readCredentials");
                     return Optional.of(ReplicationCredentials.of("repl", Secret.of("secret")));
                 }
 
@@ -359,12 +361,12 @@ public final class FakeServers implements ServerGateways {
 
                 @Override
                 public void setCredentials(String channel, ReplicationCredentials credentials) throws ServerException {
-                    server.enter("setCredentials " + credentials.user());
+                    server.beginCall("setCredentials " + credentials.user());
                 }
 
                 @Override
                 public void copyOptions(String channel, Map<ChannelOption, String> options) throws ServerException {
-                    server.enter("adoptOptions");
+                    server.beginCall("adoptOptions");
                 }
             };
         }

@@ -54,7 +54,7 @@ class OperationRunTest {
     private final FakeServers servers = FakeServers.of(topology);
     private final FakeLog log = new FakeLog();
     private final ExecutorService threads = Executors.newCachedThreadPool();
-    private final List<InstanceKey> refreshed = new ArrayList<>();
+    private final List<InstanceKey> refreshedServers = new ArrayList<>();
 
     private final Operation relocation = new Relocate(key("db2"), key("db3"));
 
@@ -64,7 +64,7 @@ class OperationRunTest {
             servers,
             key -> topology.member(key).map(m -> topology),
             key -> {
-                refreshed.add(key);
+                refreshedServers.add(key);
                 return CompletableFuture.completedFuture(null);
             },
             () -> OperationPolicy.DEFAULTS,
@@ -89,7 +89,7 @@ class OperationRunTest {
         return run(OperationRequest.of(operation, "ann"));
     }
 
-    private OperationReport.Ended ended(Operation operation) {
+    private OperationReport.Ended runToCompletion(Operation operation) {
         return (OperationReport.Ended) run(operation);
     }
 
@@ -97,37 +97,37 @@ class OperationRunTest {
         return ((OperationReport.Refused) run(request)).refusal().message();
     }
 
-    private Set<InstanceKey> locked() {
+    private Set<InstanceKey> lockedServers() {
         return log.state().notes().maintenances().keySet();
     }
 
     @Test
     void locksDuringThePlanAndProbesAfterwards() {
-        List<Set<InstanceKey>> seen = new ArrayList<>();
-        servers.server("db2").before("changeSource", () -> seen.add(Set.copyOf(locked())));
-        OperationReport.Ended report = ended(relocation);
+        List<Set<InstanceKey>> locksDuringChange = new ArrayList<>();
+        servers.server("db2").before("changeSource", () -> locksDuringChange.add(Set.copyOf(lockedServers())));
+        OperationReport.Ended report = runToCompletion(relocation);
         assertThat(report.isDone()).isTrue();
         assertThat(report.moved()).containsExactly(key("db2"));
         assertThat(servers.server("db2").source()).contains(key("db3"));
-        assertThat(seen).containsExactly(Set.of(key("db2")));
-        assertThat(locked()).isEmpty();
-        assertThat(refreshed).containsExactly(key("db2"));
+        assertThat(locksDuringChange).containsExactly(Set.of(key("db2")));
+        assertThat(lockedServers()).isEmpty();
+        assertThat(refreshedServers).containsExactly(key("db2"));
     }
 
     @Test
-    void aRejoinEndsTheDowntimeOfTheRecovery() {
+    void rejoinEndsTheDowntimeThatARecoverySet() {
         log.propose(new MetadataChange.BeginDowntime(
                 new Downtime(key("db2"), "quorate", Downtime.LOST_IN_RECOVERY, NOW, NOW.plusSeconds(60))));
-        servers.server("db2").threads(true, true, false);
-        assertThat(ended(new Rejoin(key("db2"), key("db1"))).errors()).isEmpty();
+        servers.server("db2").setThreadsRunning(true, true, false);
+        assertThat(runToCompletion(new Rejoin(key("db2"), key("db1"))).errors()).isEmpty();
         assertThat(log.state().notes().downtimes()).isEmpty();
     }
 
-    private List<String> preview(Operation operation) {
-        Preview shown = ((OperationReport.Previewed)
+    private List<String> previewStatements(Operation operation) {
+        Preview preview = ((OperationReport.Previewed)
                         run(new OperationRequest(operation, "ann", true, Optional.empty())))
                 .preview();
-        return shown.lines().stream()
+        return preview.lines().stream()
                 .flatMap(line -> line.statements().stream())
                 .toList();
     }
@@ -135,46 +135,47 @@ class OperationRunTest {
     /** An operator may have enabled {@code offline_mode} for another reason. */
     @Test
     void aRejoinDisablesOfflineModeOnlyIfARecoveryEnabledIt() {
-        FakeServer returned = servers.server("db2");
-        returned.threads(true, true, false);
+        FakeServer formerPrimary = servers.server("db2");
+        formerPrimary.setThreadsRunning(true, true, false);
         Operation rejoin = new Rejoin(key("db2"), key("db1"));
         PastRecoveries past = new PastRecoveries(log);
-        String uid = past.recovered("db2", "db1");
-        assertThat(preview(rejoin)).noneMatch(line -> line.contains("offline_mode"));
+        String uid = past.addCompleted("db2", "db1");
+        assertThat(previewStatements(rejoin)).noneMatch(line -> line.contains("offline_mode"));
 
         log.propose(new RecoveryChange.RecordSteps(
                 uid,
                 List.of(new RecoveryChange.RecordSteps.Step(
                         NOW, "db2:3306: turn away all clients but administrators: 3 ms"))));
-        assertThat(preview(rejoin)).last().asString().contains("SET GLOBAL offline_mode = 0");
-        assertThat(ended(rejoin).errors()).isEmpty();
-        assertThat(returned.calls())
-                .containsSubsequence("setReadOnly true", "changeSource db1:3306", "start BOTH", "turnAway false");
+        assertThat(previewStatements(rejoin)).last().asString().contains("SET GLOBAL offline_mode = 0");
+        assertThat(runToCompletion(rejoin).errors()).isEmpty();
+        assertThat(formerPrimary.calls())
+                .containsSubsequence("setReadOnly true", "changeSource db1:3306", "start BOTH", "setOfflineMode false");
 
-        returned.threads(true, true, false);
-        past.recovered("db2", "db1");
-        assertThat(preview(rejoin)).noneMatch(line -> line.contains("offline_mode"));
+        formerPrimary.setThreadsRunning(true, true, false);
+        past.addCompleted("db2", "db1");
+        assertThat(previewStatements(rejoin)).noneMatch(line -> line.contains("offline_mode"));
     }
 
     @Test
-    void isRefusedIfOneServerIsLocked() {
+    void refusesTheOperationIfAnyAffectedServerIsLocked() {
         log.propose(new MetadataChange.BeginMaintenance(
                 key("db4"), "bob", "disk check", NOW, Optional.of(NOW.plusSeconds(60))));
-        OperationRequest all = OperationRequest.of(new MoveReplicasByGtid(key("db1"), key("db3"), ""), "ann");
-        assertThat(refusal(all)).startsWith("db4:3306 is already in maintenance by bob: disk check");
-        assertThat(locked()).containsExactly(key("db4"));
+        OperationRequest moveAllReplicas =
+                OperationRequest.of(new MoveReplicasByGtid(key("db1"), key("db3"), ""), "ann");
+        assertThat(refusal(moveAllReplicas)).startsWith("db4:3306 is already in maintenance by bob: disk check");
+        assertThat(lockedServers()).containsExactly(key("db4"));
         assertThat(servers.server("db2").calls()).isEmpty();
     }
 
     @Test
-    void aLockThatHasLapsedIsNoObstacle() {
+    void ignoresAnExpiredLock() {
         log.propose(new MetadataChange.BeginMaintenance(
                 key("db2"), "bob", "disk check", NOW.minusSeconds(60), Optional.of(NOW.minusSeconds(1))));
-        assertThat(ended(relocation).isDone()).isTrue();
+        assertThat(runToCompletion(relocation).isDone()).isTrue();
     }
 
     @Test
-    void aLockEndedByHandStopsItBeforeTheNextStatement() {
+    void stopsBeforeTheNextStatementIfTheLockIsReleasedManually() {
         servers.server("db2")
                 .before(
                         "stop",
@@ -182,7 +183,7 @@ class OperationRunTest {
                                 .map(lock -> new MetadataChange.EndMaintenance(lock.id()))
                                 .toList()
                                 .forEach(log::propose));
-        OperationReport.Ended report = ended(relocation);
+        OperationReport.Ended report = runToCompletion(relocation);
         assertThat(report.isDone()).isFalse();
         assertThat(report.errors())
                 .singleElement()
@@ -194,9 +195,9 @@ class OperationRunTest {
     }
 
     @Test
-    void aServerThatFailsHalfWayRunsAgainWhereItWas() {
+    void restartsReplicationFromTheOldSourceIfTheMoveFails() {
         servers.server("db2").failOn("changeSource", ProbeFailure.Kind.SERVER_ERROR);
-        OperationReport.Ended report = ended(relocation);
+        OperationReport.Ended report = runToCompletion(relocation);
         assertThat(report.isDone()).isFalse();
         assertThat(report.moved()).isEmpty();
         assertThat(report.errors())
@@ -209,11 +210,11 @@ class OperationRunTest {
     }
 
     @Test
-    void aReplicaThatTheFirstTransactionOfItsNewSourceStopsGoesBack() {
+    void movesAReplicaBackIfTheNewSourcesFirstTransactionFailsToApply() {
         servers.server("db3").commit(GtidSet.parse("33333333-3333-3333-3333-333333333333:1"));
-        servers.server("db2").diverge();
-        servers.server("db2").receiveAfter(6);
-        OperationReport.Ended report = ended(relocation);
+        servers.server("db2").failOnNextTransaction();
+        servers.server("db2").receiveAfterStatusQueries(6);
+        OperationReport.Ended report = runToCompletion(relocation);
         assertThat(report.moved()).isEmpty();
         assertThat(report.errors())
                 .singleElement()
@@ -227,62 +228,62 @@ class OperationRunTest {
     @Test
     void oneFailedReplicaDoesNotStopTheOthers() {
         servers.server("db4").failOn("changeSource", ProbeFailure.Kind.SERVER_ERROR);
-        OperationReport.Ended report = ended(new MoveReplicasByGtid(key("db1"), key("db3"), ""));
+        OperationReport.Ended report = runToCompletion(new MoveReplicasByGtid(key("db1"), key("db3"), ""));
         assertThat(report.moved()).containsExactly(key("db2"));
         assertThat(report.failed()).containsOnlyKeys(key("db4"));
     }
 
     @Test
     void aPreviewedPlanRunsOnlyOnAnUnchangedTopology() {
-        Preview shown = ((OperationReport.Previewed)
+        Preview preview = ((OperationReport.Previewed)
                         run(new OperationRequest(relocation, "ann", true, Optional.empty())))
                 .preview();
         assertThat(servers.server("db2").calls()).allMatch(call -> call.equals("probe"));
-        assertThat(locked()).isEmpty();
-        assertThat(shown.tree()).isEqualTo("""
+        assertThat(lockedServers()).isEmpty();
+        assertThat(preview.tree()).isEqualTo("""
                 db1:3306
                 + db3:3306
                   + db2:3306   (moved)
                 + db4:3306
                 """);
-        assertThat(shown.lines().get(1).statements())
+        assertThat(preview.lines().get(1).statements())
                 .containsExactly("CHANGE REPLICATION SOURCE TO SOURCE_HOST = 'db3', SOURCE_PORT = 3306,"
                         + " SOURCE_AUTO_POSITION = 1 FOR CHANNEL ''");
 
-        servers.server("db2").threads(true, true, false);
-        OperationRequest apply = new OperationRequest(relocation, "ann", false, Optional.of(shown.planId()));
-        assertThat(refusal(apply))
-                .startsWith("the topology has changed since plan " + shown.planId() + " was shown: it was: ")
+        servers.server("db2").setThreadsRunning(true, true, false);
+        OperationRequest applyRequest = new OperationRequest(relocation, "ann", false, Optional.of(preview.planId()));
+        assertThat(refusal(applyRequest))
+                .startsWith("the topology has changed since plan " + preview.planId() + " was shown: it was: ")
                 .contains("threads STOPPED and STOPPED");
-        servers.server("db2").threads(true, true, true);
-        assertThat(((OperationReport.Ended) run(apply)).isDone()).isTrue();
+        servers.server("db2").setThreadsRunning(true, true, true);
+        assertThat(((OperationReport.Ended) run(applyRequest)).isDone()).isTrue();
     }
 
     @Test
-    void aPlanIsForTheOperationThatItWasShownFor() {
-        Preview shown = ((OperationReport.Previewed)
+    void refusesAPlanIdFromADifferentOperation() {
+        Preview preview = ((OperationReport.Previewed)
                         run(new OperationRequest(relocation, "ann", true, Optional.empty())))
                 .preview();
         Operation other = new Relocate(key("db2"), key("db4"));
-        assertThat(refusal(new OperationRequest(other, "ann", false, Optional.of(shown.planId()))))
+        assertThat(refusal(new OperationRequest(other, "ann", false, Optional.of(preview.planId()))))
                 .startsWith(
-                        "plan " + shown.planId() + " is for a different operation: relocate db2:3306 below db3:3306");
+                        "plan " + preview.planId() + " is for a different operation: relocate db2:3306 below db3:3306");
     }
 
     @Test
     void aDryRunReportsAConflictingLock() {
         log.propose(new MetadataChange.BeginMaintenance(
                 key("db2"), "bob", "disk check", NOW, Optional.of(NOW.plusSeconds(60))));
-        Preview shown = ((OperationReport.Previewed)
+        Preview preview = ((OperationReport.Previewed)
                         run(new OperationRequest(relocation, "ann", true, Optional.empty())))
                 .preview();
-        assertThat(shown.risks())
+        assertThat(preview.risks())
                 .containsExactly("db2:3306 is in maintenance, by bob: disk check; the operation is refused until"
                         + " that has finished");
     }
 
     @Test
-    void waitsForRecoveries() {
+    void refusesAnOperationWhileARecoveryRuns() {
         FailureSummary failure = new FailureSummary(
                 key("db1"), "DeadMaster", "", List.of(), "db1:3306", "", "", true, false, List.of(), "");
         log.propose(new RecoveryChange.RegisterRecovery(
@@ -291,24 +292,24 @@ class OperationRunTest {
     }
 
     @Test
-    void theAliasOfADetachedServerGoesAlongWhenItIsReattached() {
-        assertThat(ended(new Detach(key("db2"))).isDone()).isTrue();
+    void reattachMovesTheServersAliasToTheClusterUnlessTheClusterHasOne() {
+        assertThat(runToCompletion(new Detach(key("db2"))).isDone()).isTrue();
         log.propose(new MetadataChange.SetAliasOverride("db2:3306", "shop"));
-        assertThat(ended(new Reattach(key("db2"))).isDone()).isTrue();
+        assertThat(runToCompletion(new Reattach(key("db2"))).isDone()).isTrue();
         assertThat(log.state().notes().aliasOverrides()).isEqualTo(Map.of("db1:3306", "shop"));
-        assertThat(ended(new Detach(key("db2"))).isDone()).isTrue();
+        assertThat(runToCompletion(new Detach(key("db2"))).isDone()).isTrue();
         log.propose(new MetadataChange.SetAliasOverride("db2:3306", "other"));
-        assertThat(ended(new Reattach(key("db2"))).isDone()).isTrue();
+        assertThat(runToCompletion(new Reattach(key("db2"))).isDone()).isTrue();
         assertThat(log.state().notes().aliasOverrides().get("db1:3306")).isEqualTo("shop");
     }
 
     // ---- repeated requests
 
-    private OperationRequest underId(Operation operation) {
+    private OperationRequest withRequestId(Operation operation) {
         return OperationRequest.of(operation, "ann").underId("r1");
     }
 
-    private long moves(String server) {
+    private long changeSourceCount(String server) {
         return servers.server(server).calls().stream()
                 .filter(call -> call.startsWith("changeSource"))
                 .count();
@@ -316,40 +317,40 @@ class OperationRunTest {
 
     @Test
     void aRepeatedRequestRunsOnce() {
-        OperationReport.Concluded first = (OperationReport.Concluded) run(underId(relocation));
-        OperationReport.Concluded second = (OperationReport.Concluded) run(underId(relocation));
+        OperationReport.Concluded first = (OperationReport.Concluded) run(withRequestId(relocation));
+        OperationReport.Concluded second = (OperationReport.Concluded) run(withRequestId(relocation));
         assertThat(second).isInstanceOf(OperationReport.Recalled.class);
         assertThat(second.isDone()).isTrue();
         assertThat(second.moved()).isEqualTo(first.moved()).containsExactly(key("db2"));
-        assertThat(moves("db2")).isEqualTo(1);
+        assertThat(changeSourceCount("db2")).isEqualTo(1);
         assertThat(run(relocation)).isInstanceOf(OperationReport.Ended.class);
     }
 
     @Test
-    void aFailureIsRecalledAsItWas() {
+    void repeatingAFailedRequestReturnsTheSameErrors() {
         servers.server("db2").failOn("changeSource", ProbeFailure.Kind.TIMEOUT);
-        OperationReport.Concluded first = (OperationReport.Concluded) run(underId(relocation));
-        OperationReport.Concluded second = (OperationReport.Concluded) run(underId(relocation));
+        OperationReport.Concluded first = (OperationReport.Concluded) run(withRequestId(relocation));
+        OperationReport.Concluded second = (OperationReport.Concluded) run(withRequestId(relocation));
         assertThat(first.isDone()).isFalse();
         assertThat(second.errors()).isEqualTo(first.errors()).isNotEmpty();
         assertThat(second.moved()).isEmpty();
     }
 
     @Test
-    void anIdIsGoodForOneOperationOnly() {
-        run(underId(relocation));
-        assertThat(refusal(underId(new Relocate(key("db4"), key("db3")))))
+    void refusesARequestIdThatWasUsedForAnotherOperation() {
+        run(withRequestId(relocation));
+        assertThat(refusal(withRequestId(new Relocate(key("db4"), key("db3")))))
                 .startsWith("request id r1 was already used to relocate db2:3306");
-        assertThat(moves("db4")).isZero();
+        assertThat(changeSourceCount("db4")).isZero();
     }
 
     @Test
-    void aRefusedRequestMayBeRepeatedUnderItsId() {
+    void aRefusedRequestCanBeRetriedWithTheSameId() {
         log.propose(new MetadataChange.BeginMaintenance(
                 key("db2"), "bob", "disk check", NOW, Optional.of(NOW.plusSeconds(60))));
-        assertThat(refusal(underId(relocation))).contains("disk check");
+        assertThat(refusal(withRequestId(relocation))).contains("disk check");
         log.propose(new MetadataChange.EndMaintenance(1));
-        assertThat(((OperationReport.Concluded) run(underId(relocation))).isDone())
+        assertThat(((OperationReport.Concluded) run(withRequestId(relocation))).isDone())
                 .isTrue();
     }
 
@@ -358,45 +359,46 @@ class OperationRunTest {
         log.propose(new OperationChange.BeginOperation(
                 "r1",
                 relocation.describe(),
-                RequestDeduplicator.toRequest("r1", underId(relocation)).digest(),
+                RequestDeduplicator.toRequest("r1", withRequestId(relocation)).digest(),
                 "node0",
                 NOW));
-        OperationReport.Refused refused = (OperationReport.Refused) run(underId(relocation));
+        OperationReport.Refused refused = (OperationReport.Refused) run(withRequestId(relocation));
         assertThat(refused.refusal().code()).isEqualTo(RefusalCode.OUTCOME_UNKNOWN);
         assertThat(refused.refusal().message())
                 .startsWith("node0 started the operation under request id r1 at ")
                 .contains("retry with a new id");
         assertThat(servers.server("db2").calls()).isEmpty();
-        assertThat(locked()).isEmpty();
+        assertThat(lockedServers()).isEmpty();
     }
 
     @Test
-    void aDryRunIsNotRemembered() {
+    void aDryRunDoesNotUseUpItsRequestId() {
         run(new OperationRequest(relocation, "ann", true, Optional.empty(), Optional.of("r1")));
-        assertThat(((OperationReport.Concluded) run(underId(relocation))).isDone())
+        assertThat(((OperationReport.Concluded) run(withRequestId(relocation))).isDone())
                 .isTrue();
     }
 
     @Test
-    void serverOperationsRunOneAtATimeInMaintenanceAndKeepIt() {
+    void allowsOneServerOperationAtATimeDuringMaintenanceWithoutEndingIt() {
         log.propose(new MetadataChange.BeginMaintenance(
                 key("db2"), "bob", "disk check", NOW, Optional.of(NOW.plusSeconds(600))));
-        List<OperationReport> concurrent = new ArrayList<>();
-        servers.server("db2").before("stop", () -> concurrent.add(run(new SwitchReadOnly(key("db2"), true))));
+        List<OperationReport> concurrentReports = new ArrayList<>();
+        servers.server("db2").before("stop", () -> concurrentReports.add(run(new SwitchReadOnly(key("db2"), true))));
 
-        assertThat(ended(new StopReplica(key("db2"))).isDone()).isTrue();
-        assertThat(concurrent).isNotEmpty().hasOnlyElementsOfType(OperationReport.Refused.class);
-        assertThat(ended(new SwitchReadOnly(key("db2"), true)).isDone()).isTrue();
+        assertThat(runToCompletion(new StopReplica(key("db2"))).isDone()).isTrue();
+        assertThat(concurrentReports).isNotEmpty().hasOnlyElementsOfType(OperationReport.Refused.class);
+        assertThat(runToCompletion(new SwitchReadOnly(key("db2"), true)).isDone())
+                .isTrue();
         assertThat(run(relocation)).isInstanceOf(OperationReport.Refused.class);
-        assertThat(locked()).containsExactly(key("db2"));
+        assertThat(lockedServers()).containsExactly(key("db2"));
     }
 
     @Test
-    void theLockOfAnotherOperationIsNotBorrowed() {
-        List<OperationReport> concurrent = new ArrayList<>();
-        servers.server("db2").before("changeSource", () -> concurrent.add(run(new StopReplica(key("db2")))));
+    void refusesAServerOperationWhileAnotherOperationHoldsTheLock() {
+        List<OperationReport> concurrentReports = new ArrayList<>();
+        servers.server("db2").before("changeSource", () -> concurrentReports.add(run(new StopReplica(key("db2")))));
 
-        assertThat(ended(relocation).isDone()).isTrue();
-        assertThat(concurrent).singleElement().isInstanceOf(OperationReport.Refused.class);
+        assertThat(runToCompletion(relocation).isDone()).isTrue();
+        assertThat(concurrentReports).singleElement().isInstanceOf(OperationReport.Refused.class);
     }
 }

@@ -52,23 +52,25 @@ class OperationsTest {
 
         assertThat(((OperationReport.Ended) run(RELOCATE)).errors()).isEmpty();
 
-        int changes = log.proposed().size();
+        int proposalCount = log.proposed().size();
         tasks.sleep(ServerLocks.LEASE);
-        assertThat(log.proposed()).hasSize(changes);
+        assertThat(log.proposed()).hasSize(proposalCount);
         assertThat(log.state().notes().maintenances()).isEmpty();
     }
 
     @Test
     void aRequestRepeatedWhileItRunsGetsTheSameReport() {
-        List<CompletionStage<OperationReport>> during = new ArrayList<>();
-        OperationRequest other =
+        List<CompletionStage<OperationReport>> concurrentReports = new ArrayList<>();
+        OperationRequest requestWithSameId =
                 OperationRequest.of(new Relocate(key("db3"), key("db2")), "ann").underId("r1");
-        replica.before("changeSource", () -> during.addAll(List.of(operations.run(RELOCATE), operations.run(other))));
+        replica.before(
+                "changeSource",
+                () -> concurrentReports.addAll(List.of(operations.run(RELOCATE), operations.run(requestWithSameId))));
 
         OperationReport report = run(RELOCATE);
 
-        assertThat(tasks.await(during.get(0))).isSameAs(report).isInstanceOf(OperationReport.Ended.class);
-        assertThat(((OperationReport.Refused) tasks.await(during.get(1)))
+        assertThat(tasks.await(concurrentReports.get(0))).isSameAs(report).isInstanceOf(OperationReport.Ended.class);
+        assertThat(((OperationReport.Refused) tasks.await(concurrentReports.get(1)))
                         .refusal()
                         .code())
                 .isEqualTo(RefusalCode.BAD_ARGUMENT);
@@ -77,7 +79,7 @@ class OperationsTest {
     }
 
     @Test
-    void aShutdownAnswersAtOnceAndStopsFurtherChanges() {
+    void shutdownReportsARunningOperationAtOnceAndStopsFurtherChanges() {
         CompletableFuture<Void> started = new CompletableFuture<>();
         CompletableFuture<Void> released = new CompletableFuture<>();
         replica.before("stop", () -> {

@@ -28,10 +28,10 @@ import org.junit.jupiter.api.Test;
 /** Tests the rollback after a replica is moved by file and position and fails to replicate from its new source. */
 class ReturnToSourceTest {
 
-    private static final InstanceKey OLD = Topologies.key("db1");
-    private static final InstanceKey NEW = Topologies.key("db2");
+    private static final InstanceKey OLD_SOURCE = Topologies.key("db1");
+    private static final InstanceKey NEW_SOURCE = Topologies.key("db2");
     private static final InstanceKey REPLICA = Topologies.key("db3");
-    private static final BinlogCoordinates PLACED = BinlogCoordinates.binary("bin.000004", 700);
+    private static final BinlogCoordinates START_COORDINATES = BinlogCoordinates.binary("bin.000004", 700);
 
     private final FakeServers servers = FakeServers.of(Topologies.parse("""
             * no-gtid
@@ -40,29 +40,29 @@ class ReturnToSourceTest {
             + db3 read=bin.000009:900
             """));
     private final FakeServer replica = servers.server("db3");
-    private final ExecutorService blocking = Executors.newCachedThreadPool();
+    private final ExecutorService blockingExecutor = Executors.newCachedThreadPool();
 
     @AfterEach
     void stop() {
-        blocking.shutdownNow();
+        blockingExecutor.shutdownNow();
     }
 
     @Test
-    void returnsIfItAppliedNothingFromTheNewSource() {
-        replica.before("start", servers.server("db2")::die);
+    void replicaMovesBackIfItAppliedNothingFromTheNewSource() {
+        replica.before("start", servers.server("db2")::makeUnreachable);
         ServerStepsReport report = move();
-        assertThat(replica.source()).contains(OLD);
+        assertThat(replica.source()).contains(OLD_SOURCE);
         assertThat(report.isRolledBack()).isTrue();
     }
 
     @Test
-    void staysIfReturningWouldApplyEventsTwice() {
+    void replicaStaysIfMovingBackWouldApplyEventsTwice() {
         replica.before("start", () -> {
-            replica.executeTo(BinlogCoordinates.binary("bin.000004", 950));
-            servers.server("db2").die();
+            replica.setExecutedCoordinates(BinlogCoordinates.binary("bin.000004", 950));
+            servers.server("db2").makeUnreachable();
         });
         ServerStepsReport report = move();
-        assertThat(replica.source()).contains(NEW);
+        assertThat(replica.source()).contains(NEW_SOURCE);
         assertThat(replica.isIoRunning()).isTrue();
         assertThat(report.isRolledBack()).isFalse();
         assertThat(report.describeState())
@@ -79,11 +79,15 @@ class ReturnToSourceTest {
                 List.of(
                         stop,
                         new Step.ReadPositions(REPLICA),
-                        Step.ChangeSource.at(REPLICA, "", NEW, new Position.Fixed(PLACED)),
+                        Step.ChangeSource.at(REPLICA, "", NEW_SOURCE, new Position.Fixed(START_COORDINATES)),
                         start,
                         new Step.AwaitReplicating(REPLICA, "", Duration.ofMillis(50))),
-                List.of(stop, new ReturnToSource(REPLICA, "", OLD, new Position.ExecutedBy(REPLICA, "")), start));
-        return new PlanExecutor(new ServerConnections(servers), new ThreadTasks(blocking, InstantSource.system()))
+                List.of(
+                        stop,
+                        new ReturnToSource(REPLICA, "", OLD_SOURCE, new Position.ExecutedBy(REPLICA, "")),
+                        start));
+        return new PlanExecutor(
+                        new ServerConnections(servers), new ThreadTasks(blockingExecutor, InstantSource.system()))
                 .run(Plan.of(Stage.of("Move it", serverSteps)), StepGuard.ALLOW_ALL, step -> {})
                 .servers()
                 .get(0);

@@ -41,12 +41,12 @@ class PrimaryPublisherTest {
     @Test
     void aNewLeaderPublishesAsSoonAsItIsConfirmed() throws IOException {
         log.setLeadership(Leadership.NONE);
-        try (PrimaryPublisher publishing =
-                PrimaryPublisher.start(configuration(), log, readModel, new FakeNames(), InstantSource.fixed(NOW))) {
+        try (PrimaryPublisher publisher = PrimaryPublisher.start(
+                configuration(), log, readModel, new FakeHostResolver(), InstantSource.fixed(NOW))) {
             log.elect(2);
-            assertThat(publishing.status()).isEmpty();
+            assertThat(publisher.status()).isEmpty();
             assertThat(log.proposed()).isEmpty();
-            log.confirm();
+            log.confirmLeadership();
             await().atMost(Duration.ofSeconds(10))
                     .until(() -> log.state()
                             .keyValues()
@@ -57,13 +57,17 @@ class PrimaryPublisherTest {
 
     @Test
     void aLeaderThatWasElectedBeforeTheStartPublishesWhenItGetsItsLease() throws IOException {
-        FakeNodeCluster group = FakeNodeCluster.ofThree().ledBy("n1");
-        group.loseLease();
-        try (PrimaryPublisher publishing = PrimaryPublisher.start(
-                configuration(), new LeasedLog(log, group), readModel, new FakeNames(), InstantSource.fixed(NOW))) {
-            assertThat(publishing.status()).isEmpty();
+        FakeNodeCluster raftCluster = FakeNodeCluster.ofThree().ledBy("n1");
+        raftCluster.loseLease();
+        try (PrimaryPublisher publisher = PrimaryPublisher.start(
+                configuration(),
+                new LeasedLog(log, raftCluster),
+                readModel,
+                new FakeHostResolver(),
+                InstantSource.fixed(NOW))) {
+            assertThat(publisher.status()).isEmpty();
             assertThat(log.proposed()).isEmpty();
-            group.ledBy("n1");
+            raftCluster.ledBy("n1");
             await().atMost(Duration.ofSeconds(10))
                     .until(() -> log.state()
                             .keyValues()

@@ -33,13 +33,13 @@ class PrimarySubmissionTest {
     private static final String SHOP = "mysql/master/shop";
 
     private final FakeLog log = new FakeLog();
-    private final FakeNames names = new FakeNames();
+    private final FakeHostResolver resolver = new FakeHostResolver();
     private final LiveReadModel readModel = SampleServers.readModel(log);
-    private final PrimarySubmission submission = new PrimarySubmission(log, readModel, names, "mysql/master/");
+    private final PrimarySubmission submission = new PrimarySubmission(log, readModel, resolver, "mysql/master/");
 
     @Test
     void publishesAnUnpublishedPrimary() throws UnknownHostException {
-        names.addresses = CompletableFuture.completedFuture(List.of(InetAddress.getByName("10.1.2.3")));
+        resolver.addresses = CompletableFuture.completedFuture(List.of(InetAddress.getByName("10.1.2.3")));
         readModel.publish(SampleServers.shop());
 
         submission.submit();
@@ -152,19 +152,19 @@ class PrimarySubmissionTest {
 
     @Test
     void doesNotOverwriteAPrimaryPublishedDuringTheAddressLookup() {
-        names.addresses = new CompletableFuture<>();
+        resolver.addresses = new CompletableFuture<>();
         readModel.publish(SampleServers.shop());
         submission.submit();
         put("db2:3306");
 
-        names.addresses.complete(List.of());
+        resolver.addresses.complete(List.of());
 
         assertThat(store()).containsEntry(SHOP, "db2:3306").doesNotContainKey(SHOP + "/hostname");
     }
 
     @Test
     void addsAddressesThatARecoveryOmitted() throws UnknownHostException {
-        names.addresses = CompletableFuture.completedFuture(List.of(InetAddress.getByName("10.1.2.3")));
+        resolver.addresses = CompletableFuture.completedFuture(List.of(InetAddress.getByName("10.1.2.3")));
         TreeMap<String, String> pairs =
                 new TreeMap<>(Map.of(SHOP, "db2:3306", SHOP + "/hostname", "db2", SHOP + "/port", "3306"));
         log.propose(new PutKeyValues(pairs));
@@ -195,7 +195,7 @@ class PrimarySubmissionTest {
     @Test
     void aFencedServerIsNeverPublished() {
         readModel.publish(SampleServers.shop());
-        String uid = new PastRecoveries(log).begun(RecoveryKind.PRIMARY, "db9");
+        String uid = new PastRecoveries(log).addRunning(RecoveryKind.PRIMARY, "db9");
         log.propose(
                 new RecoveryChange.SetServerStatus(uid, SampleServers.key("db1"), ServerStatus.Event.FENCE, NOW, ""));
         submission.submit();

@@ -16,9 +16,9 @@ class PublicationResetTest {
         ReplicatedState rewound = apply(
                 ReplicatedState.EMPTY,
                 List.of(put(StoredPrimaries.SERIES_KEY, "00000000"), put("p/a", "db1:3306"), put("p/b", "db7:3306")));
-        ReplicatedState lost = apply(rewound, List.of(put("p/a", "db2:3306")));
+        ReplicatedState stateBeforeRewind = apply(rewound, List.of(put("p/a", "db2:3306")));
 
-        KeyValues reset = apply(rewound, PublicationReset.of("p/", lost.keyValues(), rewound.keyValues()))
+        KeyValues reset = apply(rewound, PublicationReset.of("p/", stateBeforeRewind.keyValues(), rewound.keyValues()))
                 .keyValues();
 
         assertThat(new StoredPrimaries("p/").all(reset)).singleElement().satisfies(publication -> {

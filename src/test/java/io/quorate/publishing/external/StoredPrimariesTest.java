@@ -42,11 +42,13 @@ class StoredPrimariesTest {
     void sinceReturnsOnlyLaterWrites() {
         put(Map.of(StoredPrimaries.SERIES_KEY, "abcd"));
         put(primaryKeys("orders", "db1"));
-        long seen = store().revision();
+        long earlierRevision = store().revision();
         put(primaryKeys("users", "db9"));
         put(Map.of("other", "x"));
 
-        assertThat(PRIMARIES.since(seen, store())).extracting(Publication::base).containsExactly("mysql/master/users");
+        assertThat(PRIMARIES.since(earlierRevision, store()))
+                .extracting(Publication::base)
+                .containsExactly("mysql/master/users");
         assertThat(PRIMARIES.since(store().revision(), store())).isEmpty();
     }
 
@@ -54,11 +56,11 @@ class StoredPrimariesTest {
     void publishesNothingUntilTheSeriesKeyExists() {
         put(primaryKeys("orders", "db1"));
         assertThat(PRIMARIES.all(store())).isEmpty();
-        long seen = store().revision();
+        long earlierRevision = store().revision();
 
         put(Map.of(StoredPrimaries.SERIES_KEY, "abcd"));
 
-        assertThat(PRIMARIES.since(seen, store())).hasSize(1);
+        assertThat(PRIMARIES.since(earlierRevision, store())).hasSize(1);
     }
 
     @Test

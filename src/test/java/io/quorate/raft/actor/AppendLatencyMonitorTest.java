@@ -39,9 +39,10 @@ class AppendLatencyMonitorTest {
                 .isEqualTo(
                         new DiskLatency(Optional.of(Duration.ofMillis(1900)), 2, Optional.of(Duration.ofMillis(1900))));
         assertThat(checkAfter(Duration.ofSeconds(59))).isEmpty();
-        AppendLatencyMonitor.Notice over = checkAfter(Duration.ofSeconds(1)).orElseThrow();
-        assertThat(over.isSlow()).isFalse();
-        assertThat(over.message()).contains("2 appends", "the slowest 1900 ms");
+        AppendLatencyMonitor.Notice recoveryNotice =
+                checkAfter(Duration.ofSeconds(1)).orElseThrow();
+        assertThat(recoveryNotice.isSlow()).isFalse();
+        assertThat(recoveryNotice.message()).contains("2 appends", "the slowest 1900 ms");
         assertThat(monitor.latency().slowest()).isEmpty();
         assertThat(append(600).orElseThrow().isSlow()).isTrue();
     }

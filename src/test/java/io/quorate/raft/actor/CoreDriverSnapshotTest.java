@@ -149,7 +149,7 @@ class CoreDriverSnapshotTest {
     }
 
     private static SnapshotChunk singleChunk(SnapshotMeta snapshot) {
-        return new ChunkSender(snapshot, Words.bytes("state"), 100, Duration.ofSeconds(1))
+        return new ChunkSender(snapshot, WordListStateMachine.bytes("state"), 100, Duration.ofSeconds(1))
                 .next(0, 100, 1, 1)
                 .get(0);
     }

@@ -38,7 +38,7 @@ class EarlyMessagesTest {
     private record Open(CompletableFuture<RaftTransport> transport) {}
 
     private final AtomicLong sent = new AtomicLong();
-    private final AtomicLong early = new AtomicLong();
+    private final AtomicLong deadLetters = new AtomicLong();
     private final AtomicLong received = new AtomicLong();
 
     @Test
@@ -50,15 +50,15 @@ class EarlyMessagesTest {
         try {
             RaftTransport senderTransport = open(senderSystem);
             countDeadLetters(receiverSystem);
-            Nodes.until("a message arrives before the transport has started", () -> {
+            InProcessNodes.waitUntil("a message arrives before the transport has started", () -> {
                 senderTransport.send(receiver.address(), message(sender));
-                return early.get() > 0;
+                return deadLetters.get() > 0;
             });
             open(receiverSystem).receive(message -> received.incrementAndGet());
             long end = System.nanoTime() + OBSERVATION_PERIOD.toNanos();
             while (System.nanoTime() - end < 0) {
                 long before = received.get();
-                Nodes.until("the next message is received", () -> {
+                InProcessNodes.waitUntil("the next message is received", () -> {
                     senderTransport.send(receiver.address(), message(sender));
                     return received.get() > before;
                 });
@@ -66,8 +66,8 @@ class EarlyMessagesTest {
         } finally {
             senderSystem.terminate();
             receiverSystem.terminate();
-            Nodes.get(senderSystem.getWhenTerminated());
-            Nodes.get(receiverSystem.getWhenTerminated());
+            InProcessNodes.get(senderSystem.getWhenTerminated());
+            InProcessNodes.get(receiverSystem.getWhenTerminated());
         }
     }
 
@@ -100,14 +100,14 @@ class EarlyMessagesTest {
     private static RaftTransport open(ActorSystem<Open> system) {
         CompletableFuture<RaftTransport> transport = new CompletableFuture<>();
         system.tell(new Open(transport));
-        return Nodes.get(transport);
+        return InProcessNodes.get(transport);
     }
 
     private void countDeadLetters(ActorSystem<?> system) {
         ActorRef<DeadLetter> counter = system.systemActorOf(
                 Behaviors.receiveMessage(letter -> {
                     if (letter.message() instanceof WireMessage) {
-                        early.incrementAndGet();
+                        deadLetters.incrementAndGet();
                     }
                     return Behaviors.same();
                 }),

@@ -22,30 +22,35 @@ class LargeSnapshotIT {
 
     @Test
     void aLargeSnapshotReachesAnEmptyNodeWithoutBlockingProposals() {
-        try (Nodes nodes = new Nodes(folder, 3)) {
+        try (InProcessNodes nodes = new InProcessNodes(folder, 3)) {
             nodes.start(nodes.addresses().get(0), LargeSnapshotIT::withLongTimeouts);
             nodes.start(nodes.addresses().get(1), LargeSnapshotIT::withLongTimeouts);
             RaftNode<List<String>> leader = nodes.leader();
             for (int i = 0; i < WORDS; i++) {
-                Nodes.propose(leader, WORD);
+                InProcessNodes.propose(leader, WORD);
             }
             // On a busy machine, storing 100 MB outlasts the deadline of the answer; the snapshot is still taken.
             var unused = leader.snapshot();
-            Nodes.until(
-                    "the leader has compacted its log", () -> leader.raft().orElseThrow().log().firstIndex() > WORDS / 2);
+            InProcessNodes.waitUntil(
+                    "the leader has compacted its log",
+                    () -> leader.raft().orElseThrow().log().firstIndex() > WORDS / 2);
             long term = leader.leaderInfo().term();
-            RaftNode<List<String>> empty = nodes.start(nodes.addresses().get(2), LargeSnapshotIT::withLongTimeouts);
-            int answered = 0;
+            RaftNode<List<String>> emptyNode = nodes.start(nodes.addresses().get(2), LargeSnapshotIT::withLongTimeouts);
+            int smallProposals = 0;
             CompletableFuture<?> pending = CompletableFuture.completedFuture(null);
-            while (empty.state().size() < WORDS) {
-                Nodes.get(pending);
-                pending = leader.propose(Words.bytes("small " + answered++), Optional.empty());
+            while (emptyNode.state().size() < WORDS) {
+                InProcessNodes.get(pending);
+                pending = leader.propose(WordListStateMachine.bytes("small " + smallProposals++), Optional.empty());
                 assertThat(leader.leadsNow()).as("the leader keeps its lease").isTrue();
             }
-            Nodes.get(pending);
-            int all = WORDS + answered;
-            Nodes.until("the new node has applied every entry", () -> empty.state().size() == all);
-            assertThat(answered).as("proposals completed during the snapshot transfer").isGreaterThan(20);
+            InProcessNodes.get(pending);
+            int totalEntries = WORDS + smallProposals;
+            InProcessNodes.waitUntil(
+                    "the new node has applied every entry",
+                    () -> emptyNode.state().size() == totalEntries);
+            assertThat(smallProposals)
+                    .as("proposals completed during the snapshot transfer")
+                    .isGreaterThan(20);
             assertThat(leader.leaderInfo().term()).as("no election").isEqualTo(term);
         }
     }

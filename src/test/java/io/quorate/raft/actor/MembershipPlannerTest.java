@@ -40,10 +40,10 @@ class MembershipPlannerTest {
     private final MembershipPlanner membershipPlanner = new MembershipPlanner(settings, incarnation(SELF));
 
     @Test
-    void aNodeListThatReplacesALostNodeAppliesWhenNoEarlierListWasRecorded() {
-        RaftState bootstrapped = group(SELF, OTHER, LOST);
-        hello(OTHER);
-        hello(NEWCOMER);
+    void addsTheReplacementOfALostNodeIfNoEarlierListWasRecorded() {
+        RaftState bootstrapped = stateWithVoters(SELF, OTHER, LOST);
+        receiveHelloFrom(OTHER);
+        receiveHelloFrom(NEWCOMER);
 
         assertThat(membershipPlanner.canRecordList(bootstrapped.configuration().orElseThrow(), Optional.empty(), NOW))
                 .isFalse();
@@ -55,28 +55,28 @@ class MembershipPlannerTest {
 
     @Test
     void manualMembershipChangesAreKeptWhileTheNodeListIsUnchanged() {
-        RaftState changed = group(SELF, OTHER, LOST);
-        hello(OTHER);
-        hello(NEWCOMER);
+        RaftState changed = stateWithVoters(SELF, OTHER, LOST);
+        receiveHelloFrom(OTHER);
+        receiveHelloFrom(NEWCOMER);
 
         assertThat(membershipPlanner.nextChange(changed, Optional.of(membershipPlanner.listText()), NOW))
                 .isEmpty();
     }
 
     @Test
-    void theNodeListIsAppliedWhenTheMembersMatchIt() {
-        hello(OTHER);
+    void theNodeListCanBeRecordedWhenTheMembersMatchIt() {
+        receiveHelloFrom(OTHER);
 
         assertThat(membershipPlanner.canRecordList(
-                        group(SELF, OTHER, NEWCOMER).configuration().orElseThrow(), Optional.empty(), NOW))
+                        stateWithVoters(SELF, OTHER, NEWCOMER).configuration().orElseThrow(), Optional.empty(), NOW))
                 .isTrue();
     }
 
     /** Otherwise a restarted node could not tell whether its bootstrap entry was ever committed. */
     @Test
     void aCommittedBootstrapIsConfirmedByASecondConfiguration() {
-        RaftState bootstrapped =
-                bootstrapped(group(SELF, OTHER, NEWCOMER).configuration().orElseThrow());
+        RaftState bootstrapped = bootstrapped(
+                stateWithVoters(SELF, OTHER, NEWCOMER).configuration().orElseThrow());
 
         assertThat(membershipPlanner.nextChange(bootstrapped, Optional.of(membershipPlanner.listText()), NOW))
                 .contains(new MembershipChange.Relabel(settings.node(), settings.labels()));
@@ -85,13 +85,13 @@ class MembershipPlannerTest {
     /** One of the bootstrapping nodes may have died since, so the majority may depend on the missing node. */
     @Test
     void aNodeMissingAtBootstrapIsBoundBeforeAnyOtherChange() {
-        Configuration members = group(SELF, OTHER).configuration().orElseThrow();
+        Configuration members = stateWithVoters(SELF, OTHER).configuration().orElseThrow();
         RaftState bootstrapped = bootstrapped(
                 members.with(new Member(new NodeId(NEWCOMER), Optional.empty(), Suffrage.VOTER, 0, labels(NEWCOMER))));
         Optional<String> appliedList = Optional.of(membershipPlanner.listText());
 
         assertThat(membershipPlanner.nextChange(bootstrapped, appliedList, NOW)).isEmpty();
-        hello(NEWCOMER);
+        receiveHelloFrom(NEWCOMER);
         assertThat(membershipPlanner.nextChange(bootstrapped, appliedList, NOW))
                 .contains(new MembershipChange.Bind(new NodeId(NEWCOMER), incarnation(NEWCOMER)));
     }
@@ -103,16 +103,16 @@ class MembershipPlannerTest {
     @Test
     void aKnownClusterBlocksBootstrapUntilItsMemberReportsAnEmptyLog() {
         long later = NOW + Duration.ofMinutes(5).toNanos();
-        hello(OTHER);
+        receiveHelloFrom(OTHER);
         assertThat(membershipPlanner.bootstrapObstacle(NOW))
                 .hasValueSatisfying(
                         why -> assertThat(why).endsWith("already belongs to a Raft cluster, which must add this node"));
 
-        hello(NEWCOMER, Optional.empty(), false, later);
+        receiveHelloFrom(NEWCOMER, Optional.empty(), false, later);
         assertThat(membershipPlanner.bootstrapObstacle(later))
                 .hasValueSatisfying(why -> assertThat(why).contains(OTHER, "is now unreachable", "restart this node"));
 
-        hello(OTHER, Optional.empty(), false, later);
+        receiveHelloFrom(OTHER, Optional.empty(), false, later);
         assertThat(membershipPlanner.bootstrapObstacle(later)).isEmpty();
     }
 
@@ -127,13 +127,13 @@ class MembershipPlannerTest {
                 .state();
     }
 
-    private void hello(String node) {
-        hello(node, Optional.of(CLUSTER_ID), true, NOW);
+    private void receiveHelloFrom(String node) {
+        receiveHelloFrom(node, Optional.of(CLUSTER_ID), true, NOW);
     }
 
-    private void hello(String node, Optional<RaftClusterId> group, boolean isMember, long now) {
+    private void receiveHelloFrom(String node, Optional<RaftClusterId> clusterId, boolean isMember, long now) {
         WireMessage.Header header = new WireMessage.Header(
-                group, new NodeId(node), incarnation(node), node, Optional.of(new NodeId(SELF)), 1, 1, now);
+                clusterId, new NodeId(node), incarnation(node), node, Optional.of(new NodeId(SELF)), 1, 1, now);
         List<String> nodes = NEW_LIST.stream().sorted().toList();
         membershipPlanner.onHello(header, new Payload.Hello(false, isMember, nodes, labels(node)), now);
     }
@@ -142,7 +142,7 @@ class MembershipPlannerTest {
         return new RaftCore(settings.raft(), settings.node(), incarnation(SELF));
     }
 
-    private RaftState group(String... nodes) {
+    private RaftState stateWithVoters(String... nodes) {
         List<Member> members = List.of(nodes).stream()
                 .map(node ->
                         new Member(new NodeId(node), Optional.of(incarnation(node)), Suffrage.VOTER, 0, labels(node)))

@@ -101,9 +101,9 @@ class PeerRouterTest {
         return accepts(Optional.of(OTHER_CLUSTER), from, incarnation, payload);
     }
 
-    private boolean accepts(Optional<RaftClusterId> group, NodeId from, Incarnation incarnation, Payload payload) {
+    private boolean accepts(Optional<RaftClusterId> clusterId, NodeId from, Incarnation incarnation, Payload payload) {
         WireMessage.Header header = new WireMessage.Header(
-                group,
+                clusterId,
                 from,
                 incarnation,
                 from.text(),

@@ -64,7 +64,7 @@ class RaftActorTest {
     private final PublishedState<List<String>> publishedState = new PublishedState<>(List.of());
     private final BehaviorTestKit<RaftActor.Command> actor = BehaviorTestKit.create(Behaviors.setup(context -> {
         RaftNodeSettings settings =
-                RaftNodeSettings.at("127.0.0.1", 1, List.of(SELF, OTHER, THIRD)).withRaft(Nodes.FAST);
+                RaftNodeSettings.at("127.0.0.1", 1, List.of(SELF, OTHER, THIRD)).withRaft(InProcessNodes.FAST);
         RaftCore core = new RaftCore(settings.raft(), settings.node(), INCARNATION);
         CoreDriver.Children children = new CoreDriver.Children(
                 writer.getRef(),
@@ -102,7 +102,7 @@ class RaftActorTest {
         return Stream.of(
                 new RaftActor.Propose(
                         Optional.empty(),
-                        new LogCommand.ForStateMachine(Words.bytes("word")).encode(),
+                        new LogCommand.ForStateMachine(WordListStateMachine.bytes("word")).encode(),
                         new CompletableFuture<>()),
                 new RaftActor.Barrier(new CompletableFuture<>()),
                 new RaftActor.Change(new MembershipChange.Remove(new NodeId(OTHER)), new CompletableFuture<>()),
@@ -110,7 +110,7 @@ class RaftActorTest {
                 new RaftActor.TakeSnapshot(new CompletableFuture<>()),
                 new RaftActor.Abstain(Duration.ofSeconds(1)),
                 new RaftActor.Avoid(Set.of(new NodeId(OTHER))),
-                new RaftActor.Inbound(from(new Payload.Hello(true, false, List.of(), Map.of()))),
+                new RaftActor.Inbound(wireMessage(new Payload.Hello(true, false, List.of(), Map.of()))),
                 new RaftActor.FromLogWriter(new LogWriter.Written(0)),
                 new RaftActor.FromSnapshotWriter(new SnapshotWriter.NotStored(SNAPSHOT, "the disk is full")),
                 new RaftActor.FromSnapshotLoader(new SnapshotLoader.NotLoaded(7, "it is not there")),
@@ -124,7 +124,7 @@ class RaftActorTest {
         return Stream.of(
                 new Payload.Protocol(new TimeoutNow(1, 1)),
                 new Payload.Hello(true, true, List.of(SELF, OTHER), Map.of()),
-                new Payload.Forward(new RequestId("request"), Words.bytes("word")),
+                new Payload.Forward(new RequestId("request"), WordListStateMachine.bytes("word")),
                 new Payload.Refused("request", "no leader"),
                 new Payload.MembershipReport(1, List.of()),
                 new Payload.NotMember(1),
@@ -133,18 +133,18 @@ class RaftActorTest {
                 Payload.Answered.done(1, OTHER));
     }
 
-    private static WireMessage from(Payload payload) {
-        return from(OTHER, payload);
+    private static WireMessage wireMessage(Payload payload) {
+        return wireMessage(OTHER, payload);
     }
 
-    private static WireMessage from(String node, Payload payload) {
-        return from(node, Optional.empty(), payload);
+    private static WireMessage wireMessage(String node, Payload payload) {
+        return wireMessage(node, Optional.empty(), payload);
     }
 
-    private static WireMessage from(String node, Optional<RaftClusterId> group, Payload payload) {
+    private static WireMessage wireMessage(String node, Optional<RaftClusterId> clusterId, Payload payload) {
         return new WireMessage(
                 new WireMessage.Header(
-                        group,
+                        clusterId,
                         new NodeId(node),
                         PEER_INCARNATION,
                         node,
@@ -174,7 +174,7 @@ class RaftActorTest {
     @ParameterizedTest
     @MethodSource("payloads")
     void noPeerMessageStopsTheActor(Payload payload) {
-        actor.run(new RaftActor.Inbound(from(payload)));
+        actor.run(new RaftActor.Inbound(wireMessage(payload)));
         if (actor.selfInbox().hasMessages()) {
             actor.runOne();
         }
@@ -188,7 +188,7 @@ class RaftActorTest {
         CompletableFuture<Void> barrier = new CompletableFuture<>();
         CompletableFuture<Void> change = new CompletableFuture<>();
         CompletableFuture<NodeId> transfer = new CompletableFuture<>();
-        actor.run(new RaftActor.Propose(Optional.empty(), Words.bytes("word"), proposal));
+        actor.run(new RaftActor.Propose(Optional.empty(), WordListStateMachine.bytes("word"), proposal));
         actor.run(new RaftActor.Barrier(barrier));
         actor.run(new RaftActor.Change(new MembershipChange.Remove(new NodeId(OTHER)), change));
         actor.run(new RaftActor.Transfer(Optional.empty(), transfer));
@@ -208,10 +208,10 @@ class RaftActorTest {
 
     @ParameterizedTest
     @MethodSource("ends")
-    void anUnrecoverableFailureStopsTheNodeWithAReason(RaftActor.Command end) {
+    void anUnrecoverableFailureStopsTheNodeWithAReason(RaftActor.Command fatalEvent) {
         CompletableFuture<Long> snapshot = new CompletableFuture<>();
         actor.run(new RaftActor.TakeSnapshot(snapshot));
-        actor.run(end);
+        actor.run(fatalEvent);
         assertThat(actor.isAlive()).isFalse();
         assertThat(publishedState.isStopped()).isTrue();
         assertThat(publishedState.failed()).isCompletedWithValueMatching(reason -> reason.contains("log writer"));
@@ -221,7 +221,7 @@ class RaftActorTest {
     /** The reply to a hello does not depend on durable state, so it needs no disk write. */
     @Test
     void aHelloIsAnsweredAtOnce() {
-        actor.run(new RaftActor.Inbound(from(new Payload.Hello(true, false, List.of(), Map.of()))));
+        actor.run(new RaftActor.Inbound(wireMessage(new Payload.Hello(true, false, List.of(), Map.of()))));
         assertThat(sent)
                 .singleElement()
                 .satisfies(message -> assertThat(message.payload()).isInstanceOf(Payload.Hello.class));
@@ -237,7 +237,7 @@ class RaftActorTest {
 
         Payload memberHello = new Payload.Hello(false, true, List.of(SELF, OTHER, THIRD), Map.of());
         actor.run(new RaftActor.Inbound(
-                from(OTHER, Optional.of(SNAPSHOT.configuration().group()), memberHello)));
+                wireMessage(OTHER, Optional.of(SNAPSHOT.configuration().group()), memberHello)));
         deliverFrom(THIRD, bootstrapVote);
         assertThat(sentTo(THIRD, Payload.Protocol.class)).hasSize(1);
 
@@ -251,33 +251,34 @@ class RaftActorTest {
         deliverFrom(OTHER, new AppendRequest(1, 0, 0, List.of(), 0, 1));
         actor.run(RaftActor.Tick.INSTANCE);
         CompletableFuture<Bytes> answer = new CompletableFuture<>();
-        actor.run(new RaftActor.Propose(Optional.empty(), Words.bytes("word"), answer));
+        actor.run(new RaftActor.Propose(Optional.empty(), WordListStateMachine.bytes("word"), answer));
         actor.run(RaftActor.Flush.INSTANCE);
         assertThat(sentTo(OTHER, Payload.Forward.class)).hasSize(1);
 
         deliverFrom(THIRD, new AppendRequest(2, 0, 0, List.of(), 0, 1));
         actor.run(RaftActor.Tick.INSTANCE);
         assertThat(sentTo(THIRD, Payload.Forward.class)).isEmpty();
-        ReadIndexRequest asked = sentTo(THIRD, Payload.Protocol.class)
+        ReadIndexRequest readIndexRequest = sentTo(THIRD, Payload.Protocol.class)
                 .map(Payload.Protocol::message)
                 .filter(ReadIndexRequest.class::isInstance)
                 .map(ReadIndexRequest.class::cast)
                 .findFirst()
                 .orElseThrow();
 
-        deliverFrom(THIRD, new ReadIndexResponse(2, asked.context(), true, 0));
+        deliverFrom(THIRD, new ReadIndexResponse(2, readIndexRequest.context(), true, 0));
         actor.run(RaftActor.Tick.INSTANCE);
-        Payload.Forward again = sentTo(THIRD, Payload.Forward.class).findFirst().orElseThrow();
+        Payload.Forward resentProposal =
+                sentTo(THIRD, Payload.Forward.class).findFirst().orElseThrow();
 
-        Payload refusal = new Payload.Refused(again.request().text(), "this node is not the leader");
-        actor.run(new RaftActor.Inbound(from(OTHER, refusal)));
+        Payload refusal = new Payload.Refused(resentProposal.request().text(), "this node is not the leader");
+        actor.run(new RaftActor.Inbound(wireMessage(OTHER, refusal)));
         assertThat(answer).as("a refusal from the former leader is ignored").isNotDone();
-        actor.run(new RaftActor.Inbound(from(THIRD, refusal)));
+        actor.run(new RaftActor.Inbound(wireMessage(THIRD, refusal)));
         assertThat(answer).isCompletedExceptionally();
     }
 
     private void deliverFrom(String node, Message message) {
-        actor.run(new RaftActor.Inbound(from(node, new Payload.Protocol(message))));
+        actor.run(new RaftActor.Inbound(wireMessage(node, new Payload.Protocol(message))));
     }
 
     private <P extends Payload> Stream<P> sentTo(String node, Class<P> kind) {

@@ -33,15 +33,15 @@ class RaftNodeLifecycleIT {
 
     @Test
     void aWipedNodeIsReplacedAndVotesAgain() throws IOException {
-        try (Nodes nodes = new Nodes(folder, 3)) {
+        try (InProcessNodes nodes = new InProcessNodes(folder, 3)) {
             nodes.startAll();
             RaftNode<List<String>> victim = nodes.follower();
-            Nodes.propose(nodes.leader(), "one");
+            InProcessNodes.propose(nodes.leader(), "one");
             String address = victim.settings().address();
             nodes.stop(address);
             deleteDatabase(nodes, address);
             nodes.start(address);
-            Nodes.until("the wiped node is a voter again", () -> isVoter(nodes, address));
+            InProcessNodes.waitUntil("the wiped node is a voter again", () -> isVoter(nodes, address));
             assertThat(nodes.node(address).state()).containsExactly("one");
             assertThat(nodes.leader()
                             .raft()
@@ -56,18 +56,22 @@ class RaftNodeLifecycleIT {
     /** The isolated node's log holds a bootstrap entry that was never committed. */
     @Test
     void aNodeIsolatedDuringBootstrapJoinsTheClusterThatTheOthersFormed() {
-        try (Nodes nodes = new Nodes(folder, 3)) {
+        try (InProcessNodes nodes = new InProcessNodes(folder, 3)) {
             nodes.faults.isolateFirstLeader();
             nodes.addresses().forEach(nodes::start);
-            Nodes.until("the first leader is isolated", () -> !nodes.faults.isolated().isEmpty());
-            String founder = nodes.faults.isolated().iterator().next();
-            Nodes.until(
+            InProcessNodes.waitUntil(
+                    "the first leader is isolated",
+                    () -> !nodes.faults.isolated().isEmpty());
+            String firstLeader = nodes.faults.isolated().iterator().next();
+            InProcessNodes.waitUntil(
                     "another node is the leader",
-                    () -> !nodes.leader().settings().address().equals(founder));
-            Nodes.propose(nodes.leader(), "one");
+                    () -> !nodes.leader().settings().address().equals(firstLeader));
+            InProcessNodes.propose(nodes.leader(), "one");
             nodes.faults.heal();
-            Nodes.until("the first leader has the new leader's log", () -> nodes.node(founder).state().equals(List.of("one")));
-            Nodes.until("the node is a voter", () -> isVoter(nodes, founder));
+            InProcessNodes.waitUntil(
+                    "the first leader has the new leader's log",
+                    () -> nodes.node(firstLeader).state().equals(List.of("one")));
+            InProcessNodes.waitUntil("the node is a voter", () -> isVoter(nodes, firstLeader));
         }
     }
 
@@ -77,37 +81,41 @@ class RaftNodeLifecycleIT {
      */
     @Test
     void aNodeIsolatedDuringBootstrapJoinsALeaderThatItNeverHeardFrom() {
-        try (Nodes nodes = new Nodes(folder, 3)) {
+        try (InProcessNodes nodes = new InProcessNodes(folder, 3)) {
             nodes.faults.isolateFirstLeader();
             nodes.start(nodes.addresses().get(0));
             nodes.start(nodes.addresses().get(1));
-            Nodes.until("the first leader is isolated", () -> !nodes.faults.isolated().isEmpty());
-            String founder = nodes.faults.isolated().iterator().next();
-            RaftNode<List<String>> unheard = nodes.start(nodes.addresses().get(2));
-            Nodes.until(
+            InProcessNodes.waitUntil(
+                    "the first leader is isolated",
+                    () -> !nodes.faults.isolated().isEmpty());
+            String firstLeader = nodes.faults.isolated().iterator().next();
+            RaftNode<List<String>> lateNode = nodes.start(nodes.addresses().get(2));
+            InProcessNodes.waitUntil(
                     "the other two nodes have bootstrapped a cluster",
                     () -> nodes.all().stream()
-                            .filter(node -> !node.settings().address().equals(founder))
+                            .filter(node -> !node.settings().address().equals(firstLeader))
                             .allMatch(node -> node.leaderInfo().leader().isPresent()));
-            nodes.transferLeadershipTo(unheard);
-            Nodes.propose(unheard, "one");
+            nodes.transferLeadershipTo(lateNode);
+            InProcessNodes.propose(lateNode, "one");
             nodes.faults.heal();
-            Nodes.until("the first leader has the new leader's log", () -> nodes.node(founder).state().equals(List.of("one")));
-            Nodes.until("the node is a voter", () -> isVoter(nodes, founder));
+            InProcessNodes.waitUntil(
+                    "the first leader has the new leader's log",
+                    () -> nodes.node(firstLeader).state().equals(List.of("one")));
+            InProcessNodes.waitUntil("the node is a voter", () -> isVoter(nodes, firstLeader));
         }
     }
 
     @Test
     void concurrentMembershipChangesAreSerialized() throws IOException {
-        try (Nodes nodes = new Nodes(folder, 3)) {
+        try (InProcessNodes nodes = new InProcessNodes(folder, 3)) {
             nodes.startAll();
             RaftNode<List<String>> leader = nodes.leader();
             RaftNode<List<String>> follower = nodes.follower();
             List<CompletableFuture<Void>> answers = new ArrayList<>();
             for (int priority = 1; priority <= 5; priority++) {
                 for (RaftNode<List<String>> node : List.of(leader, follower)) {
-                    NodeId named = node.settings().node();
-                    answers.add(node.change(new MembershipChange.Prefer(named, priority))
+                    NodeId nodeId = node.settings().node();
+                    answers.add(node.change(new MembershipChange.Prefer(nodeId, priority))
                             .toCompletableFuture());
                 }
             }
@@ -120,9 +128,9 @@ class RaftNodeLifecycleIT {
 
     @Test
     void aNodeStartedOnACopyOfAnotherNodesDatabaseIsReadmitted() throws IOException {
-        try (Nodes nodes = new Nodes(folder, 3)) {
+        try (InProcessNodes nodes = new InProcessNodes(folder, 3)) {
             nodes.startAll();
-            Nodes.propose(nodes.leader(), "one");
+            InProcessNodes.propose(nodes.leader(), "one");
             String first = nodes.addresses().get(0);
             String second = nodes.addresses().get(1);
             nodes.stop(first);
@@ -132,32 +140,34 @@ class RaftNodeLifecycleIT {
             copyIfExists(nodes, second, first, "-wal");
             nodes.start(second);
             nodes.start(first);
-            Nodes.until("the node is admitted with a new incarnation", () -> isVoter(nodes, first));
+            InProcessNodes.waitUntil("the node is admitted with a new incarnation", () -> isVoter(nodes, first));
             assertThat(nodes.node(first).state()).containsExactly("one");
         }
     }
 
     @Test
-    void aJournalOlderThanItsMarkerGetsANewIncarnation() throws IOException {
-        try (Nodes nodes = new Nodes(folder, 3)) {
+    void aNodeGetsANewIncarnationIfItsJournalIsOlderThanItsMarkerFile() throws IOException {
+        try (InProcessNodes nodes = new InProcessNodes(folder, 3)) {
             nodes.addresses().forEach(address -> nodes.start(address, s -> withMarkerFolder(s)));
-            Nodes.propose(nodes.leader(), "one");
+            InProcessNodes.propose(nodes.leader(), "one");
             String address = nodes.follower().settings().address();
-            Nodes.until("the follower is admitted as a voter", () -> isVoter(nodes, address));
+            InProcessNodes.waitUntil("the follower is admitted as a voter", () -> isVoter(nodes, address));
             Object oldIncarnation = incarnation(nodes, address);
             nodes.stop(address);
             Path backup = folder.resolve("backup.db");
             Files.copy(nodes.database(address), backup);
             nodes.start(address, s -> withMarkerFolder(s));
-            Nodes.propose(nodes.leader(), "two");
-            Nodes.until("the follower has applied both entries", () -> nodes.node(address).state().size() == 2);
-            Nodes.get(nodes.node(address).snapshot());
-            Nodes.until("the marker file records a log index", () -> markerIndex(address) > 0);
+            InProcessNodes.propose(nodes.leader(), "two");
+            InProcessNodes.waitUntil(
+                    "the follower has applied both entries",
+                    () -> nodes.node(address).state().size() == 2);
+            InProcessNodes.get(nodes.node(address).snapshot());
+            InProcessNodes.waitUntil("the marker file records a log index", () -> markerIndex(address) > 0);
             nodes.stop(address);
             deleteDatabase(nodes, address);
             Files.copy(backup, nodes.database(address));
             nodes.start(address, s -> withMarkerFolder(s));
-            Nodes.until("the follower is admitted as a voter", () -> isVoter(nodes, address));
+            InProcessNodes.waitUntil("the follower is admitted as a voter", () -> isVoter(nodes, address));
             assertThat(incarnation(nodes, address)).isNotEqualTo(oldIncarnation);
             assertThat(nodes.node(address).state()).containsExactly("one", "two");
         }
@@ -183,7 +193,7 @@ class RaftNodeLifecycleIT {
         return settings.withDataFolder(dataFolder);
     }
 
-    private static Object incarnation(Nodes nodes, String address) {
+    private static Object incarnation(InProcessNodes nodes, String address) {
         return nodes.leader()
                 .raft()
                 .orElseThrow()
@@ -196,7 +206,7 @@ class RaftNodeLifecycleIT {
 
     @Test
     void aLeaderWithoutAMajorityStepsDownAndRefusesRequests() {
-        try (Nodes nodes = new Nodes(folder, 3)) {
+        try (InProcessNodes nodes = new InProcessNodes(folder, 3)) {
             nodes.startAll();
             RaftNode<List<String>> leader = nodes.leader();
             String address = leader.settings().address();
@@ -204,67 +214,73 @@ class RaftNodeLifecycleIT {
                     .filter(other -> !other.equals(address))
                     .toList()
                     .forEach(nodes::stop);
-            Nodes.until("the leader steps down", () -> !leader.leaderInfo().isSelf());
+            InProcessNodes.waitUntil(
+                    "the leader steps down", () -> !leader.leaderInfo().isSelf());
             assertThat(leader.leadsNow()).isFalse();
-            assertThatThrownBy(() -> Nodes.proposeOnce(leader, "lost")).isInstanceOf(NotProposed.class);
-            assertThatThrownBy(() -> Nodes.get(leader.readBarrier())).isInstanceOf(NotProposed.class);
+            assertThatThrownBy(() -> InProcessNodes.proposeOnce(leader, "lost")).isInstanceOf(NotProposed.class);
+            assertThatThrownBy(() -> InProcessNodes.get(leader.readBarrier())).isInstanceOf(NotProposed.class);
         }
     }
 
     @Test
     void anIsolatedLeaderIsReplacedAndFollowsAfterwards() {
-        try (Nodes nodes = new Nodes(folder, 3)) {
+        try (InProcessNodes nodes = new InProcessNodes(folder, 3)) {
             nodes.startAll();
             // Until all nodes are admitted, there may be no majority without the leader.
-            Nodes.until(
+            InProcessNodes.waitUntil(
                     "all peers are admitted",
                     () -> nodes.leader().raft().orElseThrow().peers().values().stream()
                             .allMatch(peer -> peer.isAdmitted()));
-            Nodes.propose(nodes.leader(), "zero");
-            RaftNode<List<String>> old = nodes.leader();
-            nodes.faults.isolate(old.settings().address());
-            Nodes.until("another node is the leader", () -> nodes.all().stream().anyMatch(n -> n != old && n.leadsNow()));
-            assertThat(old.leadsNow()).isFalse();
-            Nodes.propose(nodes.leader(), "one");
+            InProcessNodes.propose(nodes.leader(), "zero");
+            RaftNode<List<String>> oldLeader = nodes.leader();
+            nodes.faults.isolate(oldLeader.settings().address());
+            InProcessNodes.waitUntil(
+                    "another node is the leader",
+                    () -> nodes.all().stream().anyMatch(n -> n != oldLeader && n.leadsNow()));
+            assertThat(oldLeader.leadsNow()).isFalse();
+            InProcessNodes.propose(nodes.leader(), "one");
             nodes.faults.heal();
-            Nodes.until("the old leader has caught up", () -> old.state().equals(List.of("zero", "one")));
+            InProcessNodes.waitUntil(
+                    "the old leader has caught up", () -> oldLeader.state().equals(List.of("zero", "one")));
         }
     }
 
     @Test
     void aLaggingNodeReceivesASnapshotInChunks() {
-        RaftSettings tiny = snapshotsEvery(20);
-        try (Nodes nodes = new Nodes(folder, 3)) {
-            nodes.addresses().forEach(address -> nodes.start(address, s -> s.withRaft(tiny)));
-            String late = nodes.follower().settings().address();
-            nodes.stop(late);
+        RaftSettings frequentSnapshots = snapshotsEvery(20);
+        try (InProcessNodes nodes = new InProcessNodes(folder, 3)) {
+            nodes.addresses().forEach(address -> nodes.start(address, s -> s.withRaft(frequentSnapshots)));
+            String laggingAddress = nodes.follower().settings().address();
+            nodes.stop(laggingAddress);
             String padding = "x".repeat(20_000);
             for (int i = 0; i < 100; i++) {
-                Nodes.propose(nodes.leader(), padding + i);
+                InProcessNodes.propose(nodes.leader(), padding + i);
             }
-            Nodes.until(
+            InProcessNodes.waitUntil(
                     "the leader has compacted its log",
                     () -> nodes.leader().raft().orElseThrow().log().firstIndex() > 50);
-            RaftNode<List<String>> back = nodes.start(late, s -> s.withRaft(tiny));
-            Nodes.until("the lagging node has all 100 entries", () -> back.state().size() == 100);
-            nodes.stop(late);
-            RaftNode<List<String>> again = nodes.start(late, s -> s.withRaft(tiny));
-            Nodes.get(again.ready());
-            assertThat(again.state()).hasSizeGreaterThan(50);
+            RaftNode<List<String>> restarted = nodes.start(laggingAddress, s -> s.withRaft(frequentSnapshots));
+            InProcessNodes.waitUntil(
+                    "the lagging node has all 100 entries",
+                    () -> restarted.state().size() == 100);
+            nodes.stop(laggingAddress);
+            RaftNode<List<String>> restartedAgain = nodes.start(laggingAddress, s -> s.withRaft(frequentSnapshots));
+            InProcessNodes.get(restartedAgain.ready());
+            assertThat(restartedAgain.state()).hasSizeGreaterThan(50);
         }
     }
 
     @Test
-    void aNodeJoinsIsPromotedLeadsAndTheOldLeaderLeaves() {
-        try (Nodes nodes = new Nodes(folder, 1)) {
+    void aJoiningNodeCanTakeOverLeadershipAndRemoveTheOldLeader() {
+        try (InProcessNodes nodes = new InProcessNodes(folder, 1)) {
             nodes.startAll();
             RaftNode<List<String>> first = nodes.leader();
-            Nodes.propose(first, "one");
+            InProcessNodes.propose(first, "one");
             String second = "127.0.0.1:" + FreePort.take();
             RaftNode<List<String>> joiner = nodes.start(
                     second,
                     s -> RaftNodeSettings.at("127.0.0.1", s.advertisedPort(), List.of())
-                            .withRaft(Nodes.FAST)
+                            .withRaft(InProcessNodes.FAST)
                             .withWaitToJoin());
             Member learner = new Member(
                     new NodeId(second),
@@ -273,31 +289,34 @@ class RaftNodeLifecycleIT {
                     0,
                     new TreeMap<>(Map.of(RaftNodeSettings.ADDRESS, second)));
             change(first, new MembershipChange.AddLearner(learner));
-            Nodes.until("the node is a voter", () -> isVoter(nodes, second));
+            InProcessNodes.waitUntil("the node is a voter", () -> isVoter(nodes, second));
             assertThat(joiner.state()).containsExactly("one");
             nodes.transferLeadershipTo(joiner);
             change(joiner, new MembershipChange.Remove(first.settings().node()));
-            assertThat(Nodes.propose(joiner, "two")).isEqualTo("2");
+            assertThat(InProcessNodes.propose(joiner, "two")).isEqualTo("2");
         }
     }
 
     @Test
     void aRemovedNodeIsNotifiedAndCanBeAddedAgain() {
-        try (Nodes nodes = new Nodes(folder, 3)) {
+        try (InProcessNodes nodes = new InProcessNodes(folder, 3)) {
             nodes.startAll();
             RaftNode<List<String>> leader = nodes.leader();
             RaftNode<List<String>> removed = nodes.follower();
             String address = removed.settings().address();
             change(leader, new MembershipChange.Remove(removed.settings().node()));
-            Nodes.until("the node learns of its removal", () -> removed.removed().isPresent());
+            InProcessNodes.waitUntil(
+                    "the node learns of its removal", () -> removed.removed().isPresent());
             assertThat(removed.removed().orElseThrow())
                     .contains(address + ", was removed from the Raft cluster")
                     .contains("quorate raft add " + address);
-            Nodes.until("the removed node has no leader", () -> removed.leaderInfo().leader().isEmpty());
-            assertThatThrownBy(() -> Nodes.proposeOnce(removed, "lost"))
+            InProcessNodes.waitUntil(
+                    "the removed node has no leader",
+                    () -> removed.leaderInfo().leader().isEmpty());
+            assertThatThrownBy(() -> InProcessNodes.proposeOnce(removed, "lost"))
                     .isInstanceOf(NotProposed.class)
                     .hasMessage(removed.removed().orElseThrow());
-            assertThat(Nodes.propose(leader, "one")).isEqualTo("1");
+            assertThat(InProcessNodes.propose(leader, "one")).isEqualTo("1");
 
             change(
                     leader,
@@ -307,7 +326,7 @@ class RaftNodeLifecycleIT {
                             Suffrage.LEARNER,
                             0,
                             new TreeMap<>(Map.of(RaftNodeSettings.ADDRESS, address)))));
-            Nodes.until("the removed node is a voter again", () -> isVoter(nodes, address));
+            InProcessNodes.waitUntil("the removed node is a voter again", () -> isVoter(nodes, address));
             assertThat(removed.removed()).isEmpty();
             assertThat(removed.state()).containsExactly("one");
         }
@@ -316,21 +335,23 @@ class RaftNodeLifecycleIT {
     /** By default, Docker sends SIGKILL ten seconds after SIGTERM. */
     @Test
     void aNodeShutsDownWithinTenSecondsWhenItsPeersAreDown() {
-        try (Nodes nodes = new Nodes(folder, 3)) {
+        try (InProcessNodes nodes = new InProcessNodes(folder, 3)) {
             nodes.addresses().forEach(address -> nodes.start(address, RaftNodeSettings::withAkkaCluster));
-            Nodes.until("all three nodes are up in the Akka cluster", () -> nodes.addresses().stream().allMatch(a -> nodes.clusterSize(a) == 3));
+            InProcessNodes.waitUntil(
+                    "all three nodes are up in the Akka cluster",
+                    () -> nodes.addresses().stream().allMatch(a -> nodes.clusterSize(a) == 3));
             nodes.stop(nodes.addresses().get(0));
             nodes.stop(nodes.addresses().get(1));
-            long began = System.nanoTime();
+            long startNanos = System.nanoTime();
             nodes.shutDownGracefully(nodes.addresses().get(2));
-            assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofSeconds(10));
+            assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isLessThan(Duration.ofSeconds(10));
         }
     }
 
     /** Such an address is now refused, but Raft logs of earlier versions may contain one. */
     @Test
     void aMemberWithAnInvalidAddressDoesNotPreventStartup() {
-        try (Nodes nodes = new Nodes(folder, 1)) {
+        try (InProcessNodes nodes = new InProcessNodes(folder, 1)) {
             String address = nodes.addresses().get(0);
             nodes.start(address, RaftNodeSettings::withAkkaCluster);
             change(
@@ -343,56 +364,60 @@ class RaftNodeLifecycleIT {
                             new TreeMap<>(Map.of(RaftNodeSettings.ADDRESS, "node_4:1")))));
             nodes.stop(address);
             nodes.start(address, RaftNodeSettings::withAkkaCluster);
-            Nodes.until("the node has joined its Akka cluster", () -> nodes.clusterSize(address) == 1);
-            assertThat(Nodes.propose(nodes.leader(), "one")).isEqualTo("1");
+            InProcessNodes.waitUntil("the node has joined its Akka cluster", () -> nodes.clusterSize(address) == 1);
+            assertThat(InProcessNodes.propose(nodes.leader(), "one")).isEqualTo("1");
         }
     }
 
     @Test
     void membershipFollowsAChangedNodeList() {
-        try (Nodes nodes = new Nodes(folder, 4)) {
-            List<String> old = nodes.addresses().subList(0, 3);
-            List<String> wanted = nodes.addresses().subList(1, 4);
-            old.forEach(address -> nodes.start(address, s -> withNodeList(s, old)));
-            Nodes.propose(nodes.leader(), "one");
-            Nodes.until("the node list is recorded in the Raft log", () -> nodes.leader().applied().index() >= 3);
-            for (String address : old) {
+        try (InProcessNodes nodes = new InProcessNodes(folder, 4)) {
+            List<String> oldList = nodes.addresses().subList(0, 3);
+            List<String> newList = nodes.addresses().subList(1, 4);
+            oldList.forEach(address -> nodes.start(address, s -> withNodeList(s, oldList)));
+            InProcessNodes.propose(nodes.leader(), "one");
+            InProcessNodes.waitUntil(
+                    "the node list is recorded in the Raft log",
+                    () -> nodes.leader().applied().index() >= 3);
+            for (String address : oldList) {
                 nodes.stop(address);
-                if (wanted.contains(address)) {
-                    nodes.start(address, s -> withNodeList(s, wanted));
+                if (newList.contains(address)) {
+                    nodes.start(address, s -> withNodeList(s, newList));
                 }
             }
-            nodes.start(wanted.get(2), s -> withNodeList(s, wanted));
-            Nodes.until(
+            nodes.start(newList.get(2), s -> withNodeList(s, newList));
+            InProcessNodes.waitUntil(
                     "the voters match the new node list",
-                    () -> ids(nodes.leader()).equals(wanted.stream().sorted().toList()));
+                    () -> voterIds(nodes.leader())
+                            .equals(newList.stream().sorted().toList()));
             assertThat(nodes.leader().state()).containsExactly("one");
         }
     }
 
     @Test
     void nodesWithDifferentNodeListsDoNotBootstrap() {
-        try (Nodes nodes = new Nodes(folder, 2)) {
-            String stranger = "127.0.0.1:" + FreePort.take();
+        try (InProcessNodes nodes = new InProcessNodes(folder, 2)) {
+            String unstartedAddress = "127.0.0.1:" + FreePort.take();
             nodes.start(nodes.addresses().get(0));
             nodes.start(
                     nodes.addresses().get(1),
                     s -> withNodeList(
                             s,
-                            List.of(nodes.addresses().get(0), nodes.addresses().get(1), stranger)));
-            Nodes.get(nodes.node(0).ready());
-            Nodes.get(nodes.node(1).ready());
-            assertThatThrownBy(() -> Nodes.proposeOnce(nodes.node(0), "one")).isInstanceOf(NotProposed.class);
+                            List.of(nodes.addresses().get(0), nodes.addresses().get(1), unstartedAddress)));
+            InProcessNodes.get(nodes.node(0).ready());
+            InProcessNodes.get(nodes.node(1).ready());
+            assertThatThrownBy(() -> InProcessNodes.proposeOnce(nodes.node(0), "one"))
+                    .isInstanceOf(NotProposed.class);
             assertThat(nodes.node(0).raft().orElseThrow().configurationIndex()).isZero();
         }
     }
 
     @Test
     void aDamagedDatabaseStopsTheNodeWithRepairInstructions() throws IOException {
-        try (Nodes nodes = new Nodes(folder, 1)) {
+        try (InProcessNodes nodes = new InProcessNodes(folder, 1)) {
             nodes.startAll();
             for (int i = 0; i < 50; i++) {
-                Nodes.propose(nodes.leader(), "a word that can be found again " + i);
+                InProcessNodes.propose(nodes.leader(), "a word that can be found again " + i);
             }
             String address = nodes.addresses().get(0);
             nodes.stop(address);
@@ -404,7 +429,7 @@ class RaftNodeLifecycleIT {
             }
             Files.write(nodes.database(address), bytes);
             RaftNode<List<String>> node = nodes.start(address);
-            assertThat(Nodes.get(node.failed()))
+            assertThat(InProcessNodes.get(node.failed()))
                     .contains(nodes.database(address).getFileName().toString())
                     .contains("move")
                     .contains("rebuild");
@@ -413,14 +438,14 @@ class RaftNodeLifecycleIT {
     }
 
     private static void change(RaftNode<List<String>> node, MembershipChange change) {
-        Nodes.retryWhileNotProposed(() -> Optional.ofNullable(Nodes.get(node.change(change))));
+        InProcessNodes.retryWhileNotProposed(() -> Optional.ofNullable(InProcessNodes.get(node.change(change))));
     }
 
     private static RaftNodeSettings withNodeList(RaftNodeSettings settings, List<String> list) {
-        return RaftNodeSettings.at("127.0.0.1", settings.advertisedPort(), list).withRaft(Nodes.FAST);
+        return RaftNodeSettings.at("127.0.0.1", settings.advertisedPort(), list).withRaft(InProcessNodes.FAST);
     }
 
-    private static List<String> ids(RaftNode<?> node) {
+    private static List<String> voterIds(RaftNode<?> node) {
         return node.raft().orElseThrow().configuration().orElseThrow().voters().stream()
                 .map(member -> member.id().text())
                 .toList();
@@ -430,7 +455,7 @@ class RaftNodeLifecycleIT {
      * Whether the node has committed the leader's configuration, is a voter in it, and is admitted with its current
      * incarnation.
      */
-    private static boolean isVoter(Nodes nodes, String address) {
+    private static boolean isVoter(InProcessNodes nodes, String address) {
         var raft = nodes.node(address).raft();
         Optional<Configuration> seen = raft.flatMap(state -> state.configuration());
         return seen.isPresent()
@@ -467,13 +492,13 @@ class RaftNodeLifecycleIT {
                 entries / 4);
     }
 
-    private static void deleteDatabase(Nodes nodes, String address) throws IOException {
+    private static void deleteDatabase(InProcessNodes nodes, String address) throws IOException {
         for (String suffix : List.of("", "-wal", "-shm", ".lock")) {
             Files.deleteIfExists(Path.of(nodes.database(address) + suffix));
         }
     }
 
-    private static void copyIfExists(Nodes nodes, String from, String to, String suffix) throws IOException {
+    private static void copyIfExists(InProcessNodes nodes, String from, String to, String suffix) throws IOException {
         Path source = Path.of(nodes.database(from) + suffix);
         if (Files.exists(source)) {
             Files.copy(source, Path.of(nodes.database(to) + suffix));

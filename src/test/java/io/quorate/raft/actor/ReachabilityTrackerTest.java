@@ -44,7 +44,7 @@ class ReachabilityTrackerTest {
     }
 
     @Test
-    void theTimeoutOfAMemberNeverHeardFromStartsWhenItJoins() {
+    void theTimeoutStartsAtJoinTimeIfAMemberNeverSentAMessage() {
         assertThat(checkAt(100, ONE)).isEmpty();
         assertThat(checkAt(114, ONE, TWO)).isEmpty();
         assertThat(checkAt(115, ONE, TWO))

@@ -25,113 +25,116 @@ class RolledBackStoreIT {
     Path folder;
 
     @TempDir
-    Path copy;
+    Path backupFolder;
 
     @Test
-    void aFollowerIsReadmittedUnderANewIncarnationAndCountsAgain() throws IOException {
-        try (Nodes nodes = new Nodes(folder, 3)) {
+    void aRolledBackFollowerIsReadmittedUnderANewIncarnation() throws IOException {
+        try (InProcessNodes nodes = new InProcessNodes(folder, 3)) {
             nodes.startAll();
-            String victim = address(nodes.follower());
-            copyStore(nodes, victim);
-            RaftState leader = writeKeysUntilAcknowledgedBy(nodes, victim);
-            Incarnation before = state(nodes, victim).incarnation();
-            nodes.stop(victim);
-            restoreStore(nodes, victim);
+            String rolledBackNode = address(nodes.follower());
+            copyStore(nodes, rolledBackNode);
+            RaftState leader = writeKeysUntilAcknowledgedBy(nodes, rolledBackNode);
+            Incarnation before = state(nodes, rolledBackNode).incarnation();
+            nodes.stop(rolledBackNode);
+            restoreStore(nodes, rolledBackNode);
 
-            nodes.start(victim);
-            awaitReady(nodes, victim);
+            nodes.start(rolledBackNode);
+            awaitReady(nodes, rolledBackNode);
 
-            Incarnation after = state(nodes, victim).incarnation();
+            Incarnation after = state(nodes, rolledBackNode).incarnation();
             // On a busy machine another leader may have been elected, which knows nothing of the acknowledgements.
-            if (state(nodes, victim).term() == leader.term()) {
+            if (state(nodes, rolledBackNode).term() == leader.term()) {
                 assertThat(after).isNotEqualTo(before);
             }
-            nodes.stop(victim);
-            nodes.start(victim);
-            awaitReady(nodes, victim);
-            assertThat(state(nodes, victim).incarnation()).isEqualTo(after);
+            nodes.stop(rolledBackNode);
+            nodes.start(rolledBackNode);
+            awaitReady(nodes, rolledBackNode);
+            assertThat(state(nodes, rolledBackNode).incarnation()).isEqualTo(after);
 
-            nodes.stop(another(nodes, victim, address(nodes.leader())));
-            Nodes.propose(nodes.leader(), "last");
-            Nodes.until("the rolled-back node applies the last entry", () -> nodes.node(victim).state().contains("last"));
-            assertThat(nodes.node(victim).state()).containsSubsequence(KEYS);
+            nodes.stop(addressOtherThan(nodes, rolledBackNode, address(nodes.leader())));
+            InProcessNodes.propose(nodes.leader(), "last");
+            InProcessNodes.waitUntil(
+                    "the rolled-back node applies the last entry",
+                    () -> nodes.node(rolledBackNode).state().contains("last"));
+            assertThat(nodes.node(rolledBackNode).state()).containsSubsequence(KEYS);
         }
     }
 
     /** The only node that still has the keys can send but not receive, so it cannot be elected. */
     @Test
-    void aFormerLeaderDoesNotElectALaggingNode() throws IOException {
-        try (Nodes nodes = new Nodes(folder, 3)) {
+    void aRolledBackLeaderDoesNotHelpElectALaggingNode() throws IOException {
+        try (InProcessNodes nodes = new InProcessNodes(folder, 3)) {
             nodes.startAll();
-            String victim = address(nodes.follower());
-            copyStore(nodes, victim);
-            nodes.transferLeadershipTo(nodes.node(victim));
-            String holder = another(nodes, victim, victim);
-            String lagging = another(nodes, victim, holder);
+            String rolledBackNode = address(nodes.follower());
+            copyStore(nodes, rolledBackNode);
+            nodes.transferLeadershipTo(nodes.node(rolledBackNode));
+            String nodeWithKeys = addressOtherThan(nodes, rolledBackNode, rolledBackNode);
+            String lagging = addressOtherThan(nodes, rolledBackNode, nodeWithKeys);
             nodes.faults.isolate(lagging);
-            writeKeysUntilAcknowledgedBy(nodes, holder);
-            Nodes.get(nodes.node(holder).snapshot());
-            nodes.stop(victim);
-            restoreStore(nodes, victim);
+            writeKeysUntilAcknowledgedBy(nodes, nodeWithKeys);
+            InProcessNodes.get(nodes.node(nodeWithKeys).snapshot());
+            nodes.stop(rolledBackNode);
+            restoreStore(nodes, rolledBackNode);
 
-            nodes.faults.cut(victim, holder);
-            nodes.faults.cut(lagging, holder);
+            nodes.faults.cut(rolledBackNode, nodeWithKeys);
+            nodes.faults.cut(lagging, nodeWithKeys);
             nodes.faults.isolated().clear();
-            Nodes.until(
+            InProcessNodes.waitUntil(
                     "the lagging node reports that it is not ready",
                     () -> state(nodes, lagging).whyNotReady().isPresent());
-            Nodes.get(nodes.start(victim).ready());
+            InProcessNodes.get(nodes.start(rolledBackNode).ready());
 
             Awaitility.await()
                     .during(Duration.ofSeconds(5))
-                    .atMost(Nodes.TIMEOUT)
+                    .atMost(InProcessNodes.TIMEOUT)
                     .until(() -> nodes.all().stream().noneMatch(RaftNode::leadsNow));
-            assertThat(state(nodes, victim).whyNotReady()).isPresent();
+            assertThat(state(nodes, rolledBackNode).whyNotReady()).isPresent();
 
             nodes.faults.heal();
-            awaitReady(nodes, victim);
-            Nodes.until(
+            awaitReady(nodes, rolledBackNode);
+            InProcessNodes.waitUntil(
                     "every node has the keys",
                     () -> nodes.all().stream().allMatch(node -> node.state().containsAll(KEYS)));
         }
     }
 
-    private void copyStore(Nodes nodes, String address) throws IOException {
+    private void copyStore(InProcessNodes nodes, String address) throws IOException {
         awaitReady(nodes, address);
         nodes.stop(address);
         for (Path file : files(folder, nodes, address)) {
-            Files.copy(file, copy.resolve(file.getFileName()));
+            Files.copy(file, backupFolder.resolve(file.getFileName()));
         }
         nodes.start(address);
         awaitReady(nodes, address);
     }
 
-    private void restoreStore(Nodes nodes, String address) throws IOException {
+    private void restoreStore(InProcessNodes nodes, String address) throws IOException {
         for (Path file : files(folder, nodes, address)) {
             Files.delete(file);
         }
-        for (Path file : files(copy, nodes, address)) {
+        for (Path file : files(backupFolder, nodes, address)) {
             Files.copy(file, folder.resolve(file.getFileName()));
         }
     }
 
-    private static List<Path> files(Path in, Nodes nodes, String address) throws IOException {
+    private static List<Path> files(Path directory, InProcessNodes nodes, String address) throws IOException {
         String name = nodes.database(address).getFileName().toString();
-        try (Stream<Path> files = Files.list(in)) {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.filter(file -> file.getFileName().toString().startsWith(name))
                     .toList();
         }
     }
 
-    private static RaftState writeKeysUntilAcknowledgedBy(Nodes nodes, String address) {
-        KEYS.forEach(key -> Nodes.propose(nodes.leader(), key));
+    private static RaftState writeKeysUntilAcknowledgedBy(InProcessNodes nodes, String address) {
+        KEYS.forEach(key -> InProcessNodes.propose(nodes.leader(), key));
         RaftState leader = state(nodes, address(nodes.leader()));
-        Nodes.until("the node has the keys", () -> nodes.node(address).state().containsAll(KEYS));
+        InProcessNodes.waitUntil(
+                "the node has the keys", () -> nodes.node(address).state().containsAll(KEYS));
         return leader;
     }
 
-    private static void awaitReady(Nodes nodes, String address) {
-        Nodes.until(
+    private static void awaitReady(InProcessNodes nodes, String address) {
+        InProcessNodes.waitUntil(
                 address + " is ready",
                 () -> nodes.node(address)
                         .raft()
@@ -140,7 +143,7 @@ class RolledBackStoreIT {
                         .isPresent());
     }
 
-    private static RaftState state(Nodes nodes, String address) {
+    private static RaftState state(InProcessNodes nodes, String address) {
         return nodes.node(address).raft().orElseThrow();
     }
 
@@ -148,7 +151,7 @@ class RolledBackStoreIT {
         return node.settings().address();
     }
 
-    private static String another(Nodes nodes, String one, String two) {
+    private static String addressOtherThan(InProcessNodes nodes, String one, String two) {
         return nodes.addresses().stream()
                 .filter(address -> !address.equals(one) && !address.equals(two))
                 .findFirst()

@@ -25,7 +25,7 @@ class UnreadableSnapshotTest {
      * backup.
      */
     private UnaryOperator<RaftNodeSettings> withKeepEntries(int entries) {
-        RaftSettings fast = Nodes.FAST;
+        RaftSettings fast = InProcessNodes.FAST;
         return settings -> settings.withDataFolder(folder)
                 .withRaft(new RaftSettings(
                         fast.electionTimeout(),
@@ -44,16 +44,16 @@ class UnreadableSnapshotTest {
     }
 
     /** Writes words, and takes a snapshot after each third of them. */
-    private static void fill(RaftNode<List<String>> node) {
+    private static void writeWordsAndSnapshots(RaftNode<List<String>> node) {
         for (int i = 1; i <= WORDS; i++) {
-            Nodes.propose(node, "word " + i);
+            InProcessNodes.propose(node, "word " + i);
             if (i % (WORDS / 3) == 0) {
-                Nodes.get(node.snapshot());
+                InProcessNodes.get(node.snapshot());
             }
         }
     }
 
-    private static void corruptSnapshots(Nodes nodes, String idQuery) throws SQLException {
+    private static void corruptSnapshots(InProcessNodes nodes, String idQuery) throws SQLException {
         String url = "jdbc:sqlite:" + nodes.database(nodes.addresses().get(0));
         try (Connection connection = DriverManager.getConnection(url);
                 var statement = connection.createStatement()) {
@@ -69,64 +69,64 @@ class UnreadableSnapshotTest {
 
     @Test
     void recoversFromThePreviousSnapshotAndTheLog() throws SQLException {
-        try (Nodes nodes = new Nodes(folder, 1)) {
+        try (InProcessNodes nodes = new InProcessNodes(folder, 1)) {
             String address = nodes.addresses().get(0);
-            fill(leader(nodes, withKeepEntries(100)));
+            writeWordsAndSnapshots(startAsLeader(nodes, withKeepEntries(100)));
             nodes.stop(address);
             corruptSnapshots(nodes, NEWEST);
 
-            RaftNode<List<String>> node = leader(nodes, withKeepEntries(100));
-            Nodes.get(node.readBarrier());
+            RaftNode<List<String>> node = startAsLeader(nodes, withKeepEntries(100));
+            InProcessNodes.get(node.readBarrier());
             assertThat(node.state()).hasSize(WORDS).endsWith("word " + WORDS);
 
-            Nodes.propose(node, "one more");
-            Nodes.get(node.snapshot());
+            InProcessNodes.propose(node, "one more");
+            InProcessNodes.get(node.snapshot());
             Object configuration = node.raft().orElseThrow().configuration();
             nodes.stop(address);
-            RaftNode<List<String>> again = leader(nodes, withKeepEntries(100));
-            Nodes.get(again.readBarrier());
-            assertThat(again.state()).hasSize(WORDS + 1).endsWith("one more");
-            assertThat(again.raft().orElseThrow().configuration()).isEqualTo(configuration);
+            RaftNode<List<String>> restarted = startAsLeader(nodes, withKeepEntries(100));
+            InProcessNodes.get(restarted.readBarrier());
+            assertThat(restarted.state()).hasSize(WORDS + 1).endsWith("one more");
+            assertThat(restarted.raft().orElseThrow().configuration()).isEqualTo(configuration);
         }
     }
 
     @Test
     void replaysTheWholeLogWhenNoSnapshotIsReadable() throws SQLException {
-        try (Nodes nodes = new Nodes(folder, 1)) {
+        try (InProcessNodes nodes = new InProcessNodes(folder, 1)) {
             String address = nodes.addresses().get(0);
-            fill(leader(nodes, withKeepEntries(100)));
+            writeWordsAndSnapshots(startAsLeader(nodes, withKeepEntries(100)));
             nodes.stop(address);
             corruptSnapshots(nodes, ALL);
 
-            RaftNode<List<String>> node = leader(nodes, withKeepEntries(100));
-            Nodes.get(node.readBarrier());
+            RaftNode<List<String>> node = startAsLeader(nodes, withKeepEntries(100));
+            InProcessNodes.get(node.readBarrier());
             assertThat(node.state()).hasSize(WORDS).endsWith("word " + WORDS);
         }
     }
 
     @Test
     void stopsWithRebuildInstructionsWhenTheLogIsCompactedPastThePreviousSnapshot() throws SQLException {
-        try (Nodes nodes = new Nodes(folder, 1)) {
+        try (InProcessNodes nodes = new InProcessNodes(folder, 1)) {
             String address = nodes.addresses().get(0);
-            RaftNode<List<String>> full = leader(nodes, withKeepEntries(2));
-            fill(full);
-            Nodes.until(
+            RaftNode<List<String>> originalNode = startAsLeader(nodes, withKeepEntries(2));
+            writeWordsAndSnapshots(originalNode);
+            InProcessNodes.waitUntil(
                     "the log is compacted past the previous snapshot",
-                    () -> full.raft().orElseThrow().log().firstIndex() > WORDS * 2 / 3 + 3);
-            Nodes.propose(full, "written after that");
+                    () -> originalNode.raft().orElseThrow().log().firstIndex() > WORDS * 2 / 3 + 3);
+            InProcessNodes.propose(originalNode, "written after that");
             nodes.stop(address);
             corruptSnapshots(nodes, NEWEST);
 
             RaftNode<List<String>> node = nodes.start(address, withKeepEntries(2));
-            assertThat(Nodes.get(node.failed()))
+            assertThat(InProcessNodes.get(node.failed()))
                     .contains("on which the Raft log depends, cannot be read")
                     .contains("the other nodes rebuild it");
         }
     }
 
-    private static RaftNode<List<String>> leader(Nodes nodes, UnaryOperator<RaftNodeSettings> change) {
+    private static RaftNode<List<String>> startAsLeader(InProcessNodes nodes, UnaryOperator<RaftNodeSettings> change) {
         RaftNode<List<String>> node = nodes.start(nodes.addresses().get(0), change);
-        Nodes.until("the node is the leader", node::leadsNow);
+        InProcessNodes.waitUntil("the node is the leader", node::leadsNow);
         return node;
     }
 }

@@ -49,16 +49,16 @@ class WriteQueueTest {
 
     @Test
     void aWriteThatTakesTooLongIsReportedAsHung() {
-        long began = Long.MAX_VALUE - 5;
+        long startNanos = Long.MAX_VALUE - 5;
         queue.add(step(1, List.of(term(1)), List.of()));
-        assertThat(hangsAfterTicks(200, began + 20_000_000_000L))
+        assertThat(hangsAfterTicks(200, startNanos + 20_000_000_000L))
                 .as("nothing is being written")
                 .isFalse();
-        assertThat(queue.next(began)).isPresent();
-        assertThat(hangsAfterTicks(200, began + 9_999_999_999L)).isFalse();
-        assertThat(queue.isHung(began + 10_000_000_001L)).isTrue();
+        assertThat(queue.next(startNanos)).isPresent();
+        assertThat(hangsAfterTicks(200, startNanos + 9_999_999_999L)).isFalse();
+        assertThat(queue.isHung(startNanos + 10_000_000_001L)).isTrue();
         queue.written(1);
-        assertThat(queue.isHung(began + 20_000_000_000L)).isFalse();
+        assertThat(queue.isHung(startNanos + 20_000_000_000L)).isFalse();
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.quorate.raft.core;
 
-import static io.quorate.raft.core.TinyGroup.configuration;
-import static io.quorate.raft.core.TinyGroup.disk;
+import static io.quorate.raft.core.ManualCluster.configuration;
+import static io.quorate.raft.core.ManualCluster.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.raft.core.log.DurableState;
@@ -32,27 +32,28 @@ class ConflictResolutionTest {
         "1 7,                 1 2 3 4 5 6,                     2"
     })
     void theFollowerEndsWithTheLeadersLog(String leaderTerms, String followerTerms, int refusals) {
-        TinyGroup group = new TinyGroup(TinyGroup.SETTINGS);
-        long[] leaders = terms(leaderTerms);
-        group.start("a", inTermTen(leaders));
-        group.start("c", inTermTen(leaders));
-        group.isolate("b");
-        group.run(Duration.ofSeconds(20));
-        TinyNode leader = group.elect();
-        long afterElection = leader.state.log().lastIndex();
-        group.heal();
-        group.start("b", inTermTen(terms(followerTerms)));
-        int before = group.sent.size();
-        group.run(Duration.ofSeconds(4));
+        ManualCluster cluster = new ManualCluster(ManualCluster.SETTINGS);
+        long[] leaderLogTerms = terms(leaderTerms);
+        cluster.start("a", inTermTen(leaderLogTerms));
+        cluster.start("c", inTermTen(leaderLogTerms));
+        cluster.isolate("b");
+        cluster.run(Duration.ofSeconds(20));
+        ManualNode leader = cluster.elect();
+        long lastIndexAfterElection = leader.state.log().lastIndex();
+        cluster.heal();
+        cluster.start("b", inTermTen(terms(followerTerms)));
+        int before = cluster.sent.size();
+        cluster.run(Duration.ofSeconds(4));
 
-        TinyNode now = group.elect();
-        assertThat(group.terms("b")).isEqualTo(group.terms(now.id.text()));
-        assertThat(group.terms("b")).startsWith(Arrays.stream(leaders).boxed().toArray(Long[]::new));
-        assertThat(afterElection).isGreaterThan(leaders.length);
-        long refused = group.sent.subList(before, group.sent.size()).stream()
+        ManualNode currentLeader = cluster.elect();
+        assertThat(cluster.logTerms("b")).isEqualTo(cluster.logTerms(currentLeader.id.text()));
+        assertThat(cluster.logTerms("b"))
+                .startsWith(Arrays.stream(leaderLogTerms).boxed().toArray(Long[]::new));
+        assertThat(lastIndexAfterElection).isGreaterThan(leaderLogTerms.length);
+        long refused = cluster.sent.subList(before, cluster.sent.size()).stream()
                 .filter(packet -> packet.message() instanceof AppendResponse response
                         && !response.accepted()
-                        && response.term() == now.state.term())
+                        && response.term() == currentLeader.state.term())
                 .count();
         assertThat(refused).as("refusals").isLessThanOrEqualTo(refusals);
     }

@@ -1,6 +1,6 @@
 package io.quorate.raft.core;
 
-import static io.quorate.raft.core.TinyGroup.id;
+import static io.quorate.raft.core.ManualCluster.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.raft.core.log.Bytes;
@@ -24,9 +24,9 @@ class FlowTest {
 
     @Test
     void aBatchOfProposalsIsSentAsOneMessagePerPeer() {
-        TinyGroup group = TinyGroup.bootstrapped("a", "b", "c");
-        group.elect();
-        Output output = group.step("a", batch(64));
+        ManualCluster cluster = ManualCluster.bootstrapped("a", "b", "c");
+        cluster.elect();
+        Output output = cluster.step("a", batch(64));
         assertThat(output.sendNow()).hasSize(2);
         assertThat(output.writes()).hasSize(1);
         assertThat(output.proposed()).hasSize(64);
@@ -34,32 +34,32 @@ class FlowTest {
 
     @Test
     void inFlightMessagesPerPeerAreBounded() {
-        TinyGroup group = TinyGroup.bootstrapped(TinyGroup.settings(1000, 1000), "a", "b", "c");
-        group.elect();
-        group.isolate("b");
-        int before = group.sentTo("b", AppendRequest.class).size();
+        ManualCluster cluster = ManualCluster.bootstrapped(ManualCluster.settings(1000, 1000), "a", "b", "c");
+        cluster.elect();
+        cluster.isolate("b");
+        int before = cluster.sentTo("b", AppendRequest.class).size();
         for (int i = 0; i < 100; i++) {
-            group.propose("a", "x");
+            cluster.propose("a", "x");
         }
-        group.settle();
-        assertThat(group.sentTo("b", AppendRequest.class)).hasSizeBetween(before + 2, before + 4);
-        assertThat(group.peer("a", "b").messagesInFlight()).isBetween(2, 4);
-        assertThat(group.state("a").commitIndex()).isEqualTo(101);
-        group.heal();
-        group.run(Duration.ofSeconds(1));
-        assertThat(group.state("b").commitIndex()).isEqualTo(101);
+        cluster.deliverAll();
+        assertThat(cluster.sentTo("b", AppendRequest.class)).hasSizeBetween(before + 2, before + 4);
+        assertThat(cluster.peer("a", "b").messagesInFlight()).isBetween(2, 4);
+        assertThat(cluster.state("a").commitIndex()).isEqualTo(101);
+        cluster.heal();
+        cluster.run(Duration.ofSeconds(1));
+        assertThat(cluster.state("b").commitIndex()).isEqualTo(101);
     }
 
     @Test
-    void aSilentPeerGetsOneEmptyProbePerHeartbeat() {
-        TinyGroup group = TinyGroup.bootstrapped("a", "b", "c");
-        group.elect();
-        group.isolate("b");
-        group.propose("a", "x");
-        group.run(Duration.ofSeconds(3));
-        int before = group.sentTo("b", AppendRequest.class).size();
-        group.run(Duration.ofSeconds(1));
-        List<AppendRequest> probes = group.sentTo("b", AppendRequest.class);
+    void anUnresponsivePeerGetsOneEmptyProbePerHeartbeat() {
+        ManualCluster cluster = ManualCluster.bootstrapped("a", "b", "c");
+        cluster.elect();
+        cluster.isolate("b");
+        cluster.propose("a", "x");
+        cluster.run(Duration.ofSeconds(3));
+        int before = cluster.sentTo("b", AppendRequest.class).size();
+        cluster.run(Duration.ofSeconds(1));
+        List<AppendRequest> probes = cluster.sentTo("b", AppendRequest.class);
         assertThat(probes.subList(before, probes.size()))
                 .hasSize(10)
                 .allSatisfy(p -> assertThat(p.entries()).isEmpty());
@@ -67,39 +67,39 @@ class FlowTest {
 
     @Test
     void lostEntriesAreResentWithoutANewProposal() {
-        TinyGroup group = TinyGroup.bootstrapped("a", "b", "c");
-        group.elect();
-        group.isolate("b");
-        group.propose("a", "lost on its way to b");
-        group.settle();
-        group.heal();
-        group.run(Duration.ofMillis(500));
-        assertThat(group.state("b").commitIndex()).isEqualTo(2);
+        ManualCluster cluster = ManualCluster.bootstrapped("a", "b", "c");
+        cluster.elect();
+        cluster.isolate("b");
+        cluster.propose("a", "lost on its way to b");
+        cluster.deliverAll();
+        cluster.heal();
+        cluster.run(Duration.ofMillis(500));
+        assertThat(cluster.state("b").commitIndex()).isEqualTo(2);
     }
 
     @Test
     void theCommitIndexIsSentAtOnceIfAFollowerWaitsAndOtherwiseOnTheNextTick() {
-        TinyGroup group = TinyGroup.bootstrapped("a", "b", "c");
-        group.elect();
-        group.run(Duration.ofMillis(500));
-        group.step("a", new Input.Propose(List.of(new Input.Proposal(1, Optional.empty(), Bytes.EMPTY, true)), 0));
-        group.settle();
-        assertThat(group.state("b").commitIndex()).isEqualTo(2);
-        group.step("a", new Input.Propose(List.of(new Input.Proposal(2, Optional.empty(), Bytes.EMPTY)), 0));
-        group.settle();
-        assertThat(group.state("a").commitIndex()).isEqualTo(3);
-        assertThat(group.state("b").commitIndex()).isEqualTo(2);
-        group.step("a", new Input.Tick());
-        group.settle();
-        assertThat(group.state("b").commitIndex()).isEqualTo(3);
+        ManualCluster cluster = ManualCluster.bootstrapped("a", "b", "c");
+        cluster.elect();
+        cluster.run(Duration.ofMillis(500));
+        cluster.step("a", new Input.Propose(List.of(new Input.Proposal(1, Optional.empty(), Bytes.EMPTY, true)), 0));
+        cluster.deliverAll();
+        assertThat(cluster.state("b").commitIndex()).isEqualTo(2);
+        cluster.step("a", new Input.Propose(List.of(new Input.Proposal(2, Optional.empty(), Bytes.EMPTY)), 0));
+        cluster.deliverAll();
+        assertThat(cluster.state("a").commitIndex()).isEqualTo(3);
+        assertThat(cluster.state("b").commitIndex()).isEqualTo(2);
+        cluster.step("a", new Input.Tick());
+        cluster.deliverAll();
+        assertThat(cluster.state("b").commitIndex()).isEqualTo(3);
     }
 
     @Test
     void tooManyWaitingProposalsAreRefusedWithTheReason() {
-        TinyGroup group = TinyGroup.bootstrapped("a", "b", "c");
-        group.elect();
-        group.isolate("a");
-        Output output = group.step("a", batch(5000));
+        ManualCluster cluster = ManualCluster.bootstrapped("a", "b", "c");
+        cluster.elect();
+        cluster.isolate("a");
+        Output output = cluster.step("a", batch(5000));
         assertThat(output.proposed().get(4095)).isInstanceOf(Output.Proposed.Appended.class);
         assertThat(output.proposed().get(4096))
                 .isEqualTo(new Output.Proposed.Refused(4096, "4096 commands are waiting already", Optional.empty()));
@@ -107,22 +107,22 @@ class FlowTest {
 
     @Test
     void tooManyWaitingBytesAreRefused() {
-        TinyGroup group = TinyGroup.bootstrapped("a", "b", "c");
-        group.elect();
-        group.isolate("a");
+        ManualCluster cluster = ManualCluster.bootstrapped("a", "b", "c");
+        cluster.elect();
+        cluster.isolate("a");
         Bytes large = Bytes.owning(new byte[9 * 1024 * 1024]);
         for (int i = 0; i < 2; i++) {
-            group.step("a", new Input.Propose(List.of(new Input.Proposal(i, Optional.empty(), large)), 0));
+            cluster.step("a", new Input.Propose(List.of(new Input.Proposal(i, Optional.empty(), large)), 0));
         }
-        Output third = group.step("a", new Input.Propose(List.of(new Input.Proposal(3, Optional.empty(), large)), 0));
+        Output third = cluster.step("a", new Input.Propose(List.of(new Input.Proposal(3, Optional.empty(), large)), 0));
         assertThat(third.proposed().get(0)).isInstanceOf(Output.Proposed.Refused.class);
     }
 
     @Test
     void aFollowerRefusesProposalsAndNamesTheLeader() {
-        TinyGroup group = TinyGroup.bootstrapped("a", "b", "c");
-        group.elect();
-        Output output = group.step("b", batch(1));
+        ManualCluster cluster = ManualCluster.bootstrapped("a", "b", "c");
+        cluster.elect();
+        Output output = cluster.step("b", batch(1));
         assertThat(output.proposed())
                 .containsExactly(new Output.Proposed.Refused(0, "this node is not the leader", Optional.of(id("a"))));
     }
@@ -130,13 +130,13 @@ class FlowTest {
     /** Proposes in batches of 64. */
     @Test
     void commitsAHundredThousandProposals() {
-        TinyGroup group = TinyGroup.bootstrapped("a", "b", "c");
-        TinyNode leader = group.elect();
+        ManualCluster cluster = ManualCluster.bootstrapped("a", "b", "c");
+        ManualNode leader = cluster.elect();
         for (int i = 0; i < 100_000 / 64; i++) {
-            group.step("a", batch(64));
-            group.settle();
-            group.sent.clear();
-            group.nodes.values().forEach(node -> node.outputs.clear());
+            cluster.step("a", batch(64));
+            cluster.deliverAll();
+            cluster.sent.clear();
+            cluster.nodes.values().forEach(node -> node.outputs.clear());
         }
         assertThat(leader.state.commitIndex()).isEqualTo(1 + 100_000 / 64 * 64);
     }
@@ -145,12 +145,12 @@ class FlowTest {
     void sameInputsGiveTheSameOutputs() {
         List<List<Output>> runs = new ArrayList<>();
         for (int i = 0; i < 2; i++) {
-            TinyGroup group = TinyGroup.bootstrapped("a", "b", "c");
-            group.elect();
-            group.node("a").crash();
-            group.elect();
-            group.run(Duration.ofSeconds(3));
-            runs.add(group.nodes.values().stream()
+            ManualCluster cluster = ManualCluster.bootstrapped("a", "b", "c");
+            cluster.elect();
+            cluster.node("a").crash();
+            cluster.elect();
+            cluster.run(Duration.ofSeconds(3));
+            runs.add(cluster.nodes.values().stream()
                     .flatMap(n -> n.outputs.stream())
                     .toList());
         }

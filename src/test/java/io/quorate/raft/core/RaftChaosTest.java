@@ -1,6 +1,6 @@
 package io.quorate.raft.core;
 
-import static io.quorate.raft.core.TinyGroup.id;
+import static io.quorate.raft.core.ManualCluster.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.raft.core.log.Entry;
@@ -28,7 +28,7 @@ class RaftChaosTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
-    void nothingCommittedIsLostAndTheGroupRecovers(int seed) {
+    void noCommittedEntryIsLostAndTheClusterRecovers(int seed) {
         for (int i = 0; i < Integer.getInteger("raft.chaos.repeat", 1); i++) {
             new ChaosRun(seed + Long.getLong("raft.chaos.first", 0) + 1000L * i).run();
         }
@@ -37,26 +37,26 @@ class RaftChaosTest {
     private static final class ChaosRun {
         private final long seed;
         private final Random random;
-        private final TinyGroup group;
+        private final ManualCluster cluster;
         private final Map<Long, Entry> committed = new HashMap<>();
         private final Map<Long, NodeId> leaders = new HashMap<>();
-        private final Map<NodeId, Integer> seen = new HashMap<>();
+        private final Map<NodeId, Integer> checkedEntryCounts = new HashMap<>();
         private long changes;
 
         ChaosRun(long seed) {
             this.seed = seed;
             this.random = new Random(seed);
-            this.group = TinyGroup.bootstrapped(TinyGroup.settings(20, 5), NAMES[0], NAMES[1], NAMES[2]);
-            group.elect();
-            group.start("d");
-            group.start("e");
+            this.cluster = ManualCluster.bootstrapped(ManualCluster.settings(20, 5), NAMES[0], NAMES[1], NAMES[2]);
+            cluster.elect();
+            cluster.start("d");
+            cluster.start("e");
         }
 
         void run() {
             try {
                 for (int i = 0; i < 8000; i++) {
-                    event();
-                    check();
+                    runRandomEvent();
+                    checkInvariants();
                 }
                 healAndVerify();
             } catch (RuntimeException | AssertionError failure) {
@@ -64,9 +64,9 @@ class RaftChaosTest {
             }
         }
 
-        private void event() {
-            TinyNode node = pick();
-            TinyNode leader = group.leader().orElse(node);
+        private void runRandomEvent() {
+            ManualNode node = randomNode();
+            ManualNode leader = cluster.leader().orElse(node);
             switch (random.nextInt(120)) {
                 case 0 -> (random.nextInt(3) == 0 ? leader : node).crash();
                 case 1, 2, 3, 4 -> {
@@ -75,8 +75,8 @@ class RaftChaosTest {
                     }
                 }
                 case 5 -> node.isDiskStalled = random.nextInt(3) == 0;
-                case 6 -> stepIfUp(leader, new Input.Transfer(1, Optional.of(pick().id)));
-                case 7, 8, 9 -> stepIfUp(leader, new Input.ChangeMembership(++changes, change()));
+                case 6 -> stepIfUp(leader, new Input.Transfer(1, Optional.of(randomNode().id)));
+                case 7, 8, 9 -> stepIfUp(leader, new Input.ChangeMembership(++changes, randomMembershipChange()));
                 case 10, 11, 12 ->
                     stepIfUp(random.nextBoolean() ? leader : node, new Input.ReadIndex(random.nextInt(1000)));
                 case 13 -> {
@@ -86,7 +86,7 @@ class RaftChaosTest {
                     }
                 }
                 case 14 ->
-                    group.now += Duration.ofMillis(random.nextInt(random.nextInt(10) == 0 ? 3000 : 300))
+                    cluster.now += Duration.ofMillis(random.nextInt(random.nextInt(10) == 0 ? 3000 : 300))
                             .toNanos();
                 case 15, 16, 17, 18, 19, 20, 21, 22, 23 -> {
                     if (node.isUp) {
@@ -96,20 +96,20 @@ class RaftChaosTest {
                 case 24, 25, 26, 27, 28, 29, 30, 31 -> {
                     boolean leads = leader.isUp && leader.state.role() == Role.LEADER;
                     if (leads && leader.state.transferTarget().isEmpty()) {
-                        group.propose(leader.id.text(), "x" + random.nextInt());
+                        cluster.propose(leader.id.text(), "x" + random.nextInt());
                     }
                 }
-                case 32 -> cut();
-                case 33, 34 -> group.heal();
+                case 32 -> dropRandomLinks();
+                case 33, 34 -> cluster.heal();
                 default -> advanceTime();
             }
         }
 
-        private void cut() {
+        private void dropRandomLinks() {
             int mode = random.nextInt(3);
-            NodeId lost = pick().id;
-            NodeId other = pick().id;
-            group.dropFilter = packet -> switch (mode) {
+            NodeId lost = randomNode().id;
+            NodeId other = randomNode().id;
+            cluster.dropFilter = packet -> switch (mode) {
                 case 0 -> packet.from().equals(lost);
                 case 1 -> packet.from().equals(lost) && packet.to().equals(other);
                 default -> false;
@@ -117,89 +117,90 @@ class RaftChaosTest {
         }
 
         private void advanceTime() {
-            group.now += TinyGroup.TICK.toNanos();
-            for (TinyNode node : List.copyOf(group.nodes.values())) {
+            cluster.now += ManualCluster.TICK.toNanos();
+            for (ManualNode node : List.copyOf(cluster.nodes.values())) {
                 if (random.nextInt(10) > 0) {
                     stepIfUp(node, new Input.Tick());
                 }
             }
-            List<TinyGroup.Packet> packets = new ArrayList<>(group.network);
-            group.network.clear();
+            List<ManualCluster.Packet> packets = new ArrayList<>(cluster.network);
+            cluster.network.clear();
             java.util.Collections.shuffle(packets, random);
-            for (TinyGroup.Packet packet : packets) {
+            for (ManualCluster.Packet packet : packets) {
                 int roll = random.nextInt(20);
                 if (roll < 3) {
-                    group.network.addLast(packet);
+                    cluster.network.addLast(packet);
                 }
-                if (roll > 1 && !group.dropFilter.test(packet)) {
-                    TinyNode to = group.node(packet.to().text());
+                if (roll > 1 && !cluster.dropFilter.test(packet)) {
+                    ManualNode to = cluster.node(packet.to().text());
                     stepIfUp(to, new Input.Received(packet.from(), packet.incarnation(), packet.message()));
                 }
             }
         }
 
-        private void stepIfUp(TinyNode node, Input input) {
+        private void stepIfUp(ManualNode node, Input input) {
             if (node.isUp) {
                 node.step(input);
             }
         }
 
-        private MembershipChange change() {
+        private MembershipChange randomMembershipChange() {
             String name = NAMES[random.nextInt(NAMES.length)];
             return switch (random.nextInt(4)) {
-                case 0 -> new MembershipChange.AddLearner(TinyGroup.learner(name));
+                case 0 -> new MembershipChange.AddLearner(ManualCluster.learner(name));
                 case 1 -> new MembershipChange.Prefer(id(name), random.nextInt(100));
                 case 2 -> new MembershipChange.Promote(id(name));
                 default -> new MembershipChange.Remove(id(name));
             };
         }
 
-        private TinyNode pick() {
-            return group.node(NAMES[random.nextInt(NAMES.length)]);
+        private ManualNode randomNode() {
+            return cluster.node(NAMES[random.nextInt(NAMES.length)]);
         }
 
-        private void check() {
-            assertThat(group.leaders()).as("lease holders").hasSizeLessThanOrEqualTo(1);
-            for (TinyNode node : group.nodes.values()) {
+        private void checkInvariants() {
+            assertThat(cluster.leaseHolders()).as("lease holders").hasSizeLessThanOrEqualTo(1);
+            for (ManualNode node : cluster.nodes.values()) {
                 if (node.isUp && node.state.role() == Role.LEADER) {
                     NodeId leader = leaders.putIfAbsent(node.state.term(), node.id);
                     assertThat(leader).as("leader of term " + node.state.term()).isIn(null, node.id);
                 }
-                for (Entry entry : node.applied.subList(seen.getOrDefault(node.id, 0), node.applied.size())) {
+                for (Entry entry :
+                        node.applied.subList(checkedEntryCounts.getOrDefault(node.id, 0), node.applied.size())) {
                     Entry known = committed.putIfAbsent(entry.index(), entry);
                     assertThat(known)
                             .as("entry " + entry.index() + " on " + node.id)
                             .isIn(null, entry);
                 }
-                seen.put(node.id, node.applied.size());
+                checkedEntryCounts.put(node.id, node.applied.size());
             }
         }
 
         /** Ends all faults, and asserts that a leader is elected and all members reach the same applied index. */
         private void healAndVerify() {
-            group.heal();
-            for (TinyNode node : group.nodes.values()) {
+            cluster.heal();
+            for (ManualNode node : cluster.nodes.values()) {
                 node.isDiskStalled = false;
                 if (!node.isUp) {
                     node.restart();
                 }
                 node.sync();
             }
-            group.run(Duration.ofSeconds(12));
-            TinyNode leader = group.elect();
-            long index = group.propose(leader.id.text(), "last");
-            group.run(Duration.ofSeconds(1));
+            cluster.run(Duration.ofSeconds(12));
+            ManualNode leader = cluster.elect();
+            long index = cluster.propose(leader.id.text(), "last");
+            cluster.run(Duration.ofSeconds(1));
             assertThat(leader.state.commitIndex()).isGreaterThanOrEqualTo(index);
             for (Member member : leader.state.configuration().orElseThrow().members()) {
-                assertThat(group.node(member.id().text()).state.appliedIndex())
+                assertThat(cluster.node(member.id().text()).state.appliedIndex())
                         .as(member.id() + ": applied index")
-                        .withFailMessage(() -> group.nodes.values().stream()
+                        .withFailMessage(() -> cluster.nodes.values().stream()
                                 .map(node -> node.state + " " + node.state.peers())
                                 .toList()
                                 .toString())
                         .isEqualTo(leader.state.appliedIndex());
             }
-            check();
+            checkInvariants();
         }
     }
 }

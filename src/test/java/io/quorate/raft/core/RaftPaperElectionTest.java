@@ -1,6 +1,6 @@
 package io.quorate.raft.core;
 
-import static io.quorate.raft.core.TinyGroup.id;
+import static io.quorate.raft.core.ManualCluster.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -10,12 +10,12 @@ import org.junit.jupiter.api.Test;
 class RaftPaperElectionTest {
 
     @Test
-    void aGroupElectsOneLeaderAndAllFollowIt() {
-        TinyGroup group = TinyGroup.bootstrapped("a", "b", "c");
-        TinyNode leader = group.elect();
-        group.run(Duration.ofSeconds(5));
-        assertThat(group.leader()).contains(leader);
-        assertThat(group.nodes.values()).allSatisfy(node -> {
+    void aClusterElectsOneLeaderAndAllNodesFollowIt() {
+        ManualCluster cluster = ManualCluster.bootstrapped("a", "b", "c");
+        ManualNode leader = cluster.elect();
+        cluster.run(Duration.ofSeconds(5));
+        assertThat(cluster.leader()).contains(leader);
+        assertThat(cluster.nodes.values()).allSatisfy(node -> {
             assertThat(node.state.leader()).contains(leader.id);
             assertThat(node.state.commitIndex()).isEqualTo(1);
             assertThat(node.state.term()).isEqualTo(1);
@@ -25,39 +25,39 @@ class RaftPaperElectionTest {
 
     @Test
     void proposalsAreAppliedOnAllNodesInOrder() {
-        TinyGroup group = TinyGroup.bootstrapped("a", "b", "c");
-        group.elect();
+        ManualCluster cluster = ManualCluster.bootstrapped("a", "b", "c");
+        cluster.elect();
         for (int i = 0; i < 100; i++) {
-            group.propose("a", "command " + i);
+            cluster.propose("a", "command " + i);
         }
-        group.settle();
-        group.run(Duration.ofMillis(100));
-        assertThat(group.nodes.values())
-                .allSatisfy(node -> assertThat(node.applied).hasSize(101).isEqualTo(group.node("a").applied));
+        cluster.deliverAll();
+        cluster.run(Duration.ofMillis(100));
+        assertThat(cluster.nodes.values())
+                .allSatisfy(node -> assertThat(node.applied).hasSize(101).isEqualTo(cluster.node("a").applied));
     }
 
     @Test
     void anotherNodeLeadsWhenTheLeaderIsGone() {
-        TinyGroup group = TinyGroup.bootstrapped("a", "b", "c");
-        group.elect();
-        group.propose("a", "kept");
-        group.settle();
-        group.node("a").crash();
-        TinyNode next = group.elect();
+        ManualCluster cluster = ManualCluster.bootstrapped("a", "b", "c");
+        cluster.elect();
+        cluster.propose("a", "kept");
+        cluster.deliverAll();
+        cluster.node("a").crash();
+        ManualNode next = cluster.elect();
         assertThat(next.id).isNotEqualTo(id("a"));
         assertThat(next.state.term()).isEqualTo(2);
-        group.node("a").restart();
-        group.run(Duration.ofSeconds(3));
-        assertThat(group.state("a").leader()).contains(next.id);
-        assertThat(group.state("a").log().lastIndex()).isEqualTo(3);
-        assertThat(group.node("b").applied).isEqualTo(group.node("c").applied);
+        cluster.node("a").restart();
+        cluster.run(Duration.ofSeconds(3));
+        assertThat(cluster.state("a").leader()).contains(next.id);
+        assertThat(cluster.state("a").log().lastIndex()).isEqualTo(3);
+        assertThat(cluster.node("b").applied).isEqualTo(cluster.node("c").applied);
     }
 
     @Test
     void aSingleNodeElectsItselfAndCommits() {
-        TinyGroup group = TinyGroup.bootstrapped("a");
-        group.elect();
-        long index = group.propose("a", "alone");
-        assertThat(group.state("a").commitIndex()).isEqualTo(index);
+        ManualCluster cluster = ManualCluster.bootstrapped("a");
+        cluster.elect();
+        long index = cluster.propose("a", "alone");
+        assertThat(cluster.state("a").commitIndex()).isEqualTo(index);
     }
 }

@@ -1,8 +1,8 @@
 package io.quorate.raft.core;
 
-import static io.quorate.raft.core.TinyGroup.configuration;
-import static io.quorate.raft.core.TinyGroup.disk;
-import static io.quorate.raft.core.TinyGroup.id;
+import static io.quorate.raft.core.ManualCluster.configuration;
+import static io.quorate.raft.core.ManualCluster.disk;
+import static io.quorate.raft.core.ManualCluster.id;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -26,40 +26,40 @@ class RaftPaperLogTest {
         return new AppendRequest(term, prevIndex, prevTerm, List.of(entries), commit, 1);
     }
 
-    private final TinyGroup group = new TinyGroup(TinyGroup.SETTINGS);
+    private final ManualCluster cluster = new ManualCluster(ManualCluster.SETTINGS);
 
-    private TinyNode follower(long... terms) {
-        group.start("b");
-        return group.start("a", disk(configuration("a", "b", "c"), terms));
+    private ManualNode follower(long... terms) {
+        cluster.start("b");
+        return cluster.start("a", disk(configuration("a", "b", "c"), terms));
     }
 
     private AppendResponse responseTo(AppendRequest request) {
-        group.deliver("a", "b", request);
-        List<AppendResponse> answers = group.sentTo("b", AppendResponse.class);
+        cluster.deliver("a", "b", request);
+        List<AppendResponse> answers = cluster.sentTo("b", AppendResponse.class);
         return answers.get(answers.size() - 1);
     }
 
     @Test
     void aStaleAppendDoesNotTruncateNewerEntries() {
-        TinyNode follower = follower(1, 1);
+        ManualNode follower = follower(1, 1);
         responseTo(append(2, 2, 1, 0, entry(3, 2), entry(4, 2), entry(5, 2)));
-        AppendResponse again = responseTo(append(2, 2, 1, 0, entry(3, 2)));
-        assertThat(again.accepted()).isTrue();
-        assertThat(again.index()).isEqualTo(3);
+        AppendResponse staleResponse = responseTo(append(2, 2, 1, 0, entry(3, 2)));
+        assertThat(staleResponse.accepted()).isTrue();
+        assertThat(staleResponse.index()).isEqualTo(3);
         assertThat(follower.state.log().lastIndex()).isEqualTo(5);
     }
 
     @Test
     void aConflictingEntryAndAllLaterEntriesAreTruncated() {
-        TinyNode follower = follower(1, 1, 2, 2, 2);
+        ManualNode follower = follower(1, 1, 2, 2, 2);
         responseTo(append(3, 2, 1, 0, entry(3, 3)));
-        assertThat(group.terms("a")).containsExactly(1L, 1L, 3L);
+        assertThat(cluster.logTerms("a")).containsExactly(1L, 1L, 3L);
         assertThat(follower.disk.log().lastIndex()).isEqualTo(3);
     }
 
     @Test
     void aFollowerCommitsOnlyEntriesThatTheRequestVerified() {
-        TinyNode follower = follower(1, 1, 2, 2, 2);
+        ManualNode follower = follower(1, 1, 2, 2, 2);
         responseTo(append(3, 2, 1, 5));
         assertThat(follower.state.commitIndex()).isEqualTo(2);
         responseTo(append(3, 2, 1, 9, entry(3, 2)));
@@ -84,7 +84,7 @@ class RaftPaperLogTest {
     void overwritingACommittedEntryStopsTheNode() {
         follower(1, 1, 2);
         responseTo(append(2, 3, 2, 3));
-        assertThatThrownBy(() -> group.deliver("a", "b", append(3, 2, 1, 3, entry(3, 3))))
+        assertThatThrownBy(() -> cluster.deliver("a", "b", append(3, 2, 1, 3, entry(3, 3))))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("FOLLOWER of term 3")
                 .hasMessageContaining("entry 3 is committed");
@@ -92,27 +92,27 @@ class RaftPaperLogTest {
 
     @Test
     void twoLeadersOfOneTermStopTheNode() {
-        group.start("c");
+        cluster.start("c");
         follower(1, 1);
         responseTo(append(3, 2, 1, 0));
-        assertThatThrownBy(() -> group.deliver("a", "c", append(3, 2, 1, 0)))
+        assertThatThrownBy(() -> cluster.deliver("a", "c", append(3, 2, 1, 0)))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("c leads the same term as b");
     }
 
     @Test
-    void entriesAreAcknowledgedOnceTheyAreOnDiskAndHeartbeatsAtOnce() {
-        TinyNode follower = follower(1, 1);
+    void aFollowerWaitsForItsDiskBeforeAcknowledgingEntriesButNotHeartbeats() {
+        ManualNode follower = follower(1, 1);
         responseTo(append(2, 2, 1, 0));
         follower.isDiskStalled = true;
-        int before = group.sent.size();
-        group.deliver("a", "b", append(2, 2, 1, 0, entry(3, 2)));
-        assertThat(group.sent).hasSize(before);
+        int before = cluster.sent.size();
+        cluster.deliver("a", "b", append(2, 2, 1, 0, entry(3, 2)));
+        assertThat(cluster.sent).hasSize(before);
         AppendResponse heartbeat = responseTo(append(2, 3, 2, 0));
         assertThat(heartbeat.accepted()).isTrue();
         assertThat(heartbeat.index()).isEqualTo(2);
         follower.sync();
-        assertThat(group.sentTo("b", AppendResponse.class))
+        assertThat(cluster.sentTo("b", AppendResponse.class))
                 .last()
                 .extracting(AppendResponse::index)
                 .isEqualTo(3L);
@@ -120,32 +120,32 @@ class RaftPaperLogTest {
 
     /** Raft paper, figure 8. */
     @Test
-    void anEntryOfAnEarlierTermIsNotCommittedByCounting() {
-        group.start("a", disk(configuration("a", "b", "c"), 1, 2));
-        group.start("b", disk(configuration("a", "b", "c"), 1));
-        group.start("c", disk(configuration("a", "b", "c"), 1));
-        group.dropFilter = packet -> packet.message() instanceof AppendRequest request
+    void anEntryOfAnEarlierTermIsNotCommittedByCountingReplicas() {
+        cluster.start("a", disk(configuration("a", "b", "c"), 1, 2));
+        cluster.start("b", disk(configuration("a", "b", "c"), 1));
+        cluster.start("c", disk(configuration("a", "b", "c"), 1));
+        cluster.dropFilter = packet -> packet.message() instanceof AppendRequest request
                 && request.entries().stream().anyMatch(e -> e.content() instanceof Entry.NoOp);
-        while (group.leader().isEmpty()) {
-            group.run(TinyGroup.TICK);
+        while (cluster.leader().isEmpty()) {
+            cluster.run(ManualCluster.TICK);
         }
-        TinyNode leader = group.leader().get();
+        ManualNode leader = cluster.leader().get();
         assertThat(leader.id).isEqualTo(id("a"));
-        group.dropFilter = packet -> false;
-        group.isolate("c");
+        cluster.dropFilter = packet -> false;
+        cluster.isolate("c");
         // b receives only the entry of term 2, which is then stored on a majority.
-        group.node("b")
+        cluster.node("b")
                 .step(new Input.Received(
                         id("a"),
                         leader.incarnation,
                         append(leader.state.term(), 1, 1, 0, leader.state.log().entry(2))));
         assertThat(leader.state.commitIndex()).isLessThan(2);
         Output before = leader.step(new Input.Received(
-                id("b"), group.node("b").incarnation, new AppendResponse(leader.state.term(), true, 2, 0, 1)));
+                id("b"), cluster.node("b").incarnation, new AppendResponse(leader.state.term(), true, 2, 0, 1)));
         assertThat(before.applyTo()).isEmpty();
         assertThat(leader.state.commitIndex()).isLessThan(2);
-        group.settle();
-        group.run(Duration.ofMillis(300));
+        cluster.deliverAll();
+        cluster.run(Duration.ofMillis(300));
         assertThat(leader.state.commitIndex())
                 .as("commit index after an entry of the leader's own term is replicated")
                 .isGreaterThanOrEqualTo(3);
@@ -154,13 +154,13 @@ class RaftPaperLogTest {
     /** Raft thesis §10.2.1. */
     @Test
     void theLeaderReplicatesBeforeItsSyncAndCountsItselfOnlyAfterIt() {
-        TinyGroup three = TinyGroup.bootstrapped("a", "b", "c");
-        TinyNode leader = three.elect();
+        ManualCluster threeNodeCluster = ManualCluster.bootstrapped("a", "b", "c");
+        ManualNode leader = threeNodeCluster.elect();
         leader.isDiskStalled = true;
-        three.isolate("c");
-        long index = three.propose("a", "x");
-        three.settle();
-        assertThat(three.state("b").log().lastIndex()).isEqualTo(index);
+        threeNodeCluster.isolate("c");
+        long index = threeNodeCluster.propose("a", "x");
+        threeNodeCluster.deliverAll();
+        assertThat(threeNodeCluster.state("b").log().lastIndex()).isEqualTo(index);
         assertThat(leader.state.commitIndex()).isLessThan(index);
         leader.sync();
         assertThat(leader.state.commitIndex()).isEqualTo(index);
@@ -170,11 +170,11 @@ class RaftPaperLogTest {
     /** Raft thesis §10.2.1. */
     @Test
     void aLeaderWithASlowDiskCommitsOnFollowerAcknowledgementsAlone() {
-        TinyGroup three = TinyGroup.bootstrapped("a", "b", "c");
-        TinyNode leader = three.elect();
+        ManualCluster threeNodeCluster = ManualCluster.bootstrapped("a", "b", "c");
+        ManualNode leader = threeNodeCluster.elect();
         leader.isDiskStalled = true;
-        long index = three.propose("a", "x");
-        three.settle();
+        long index = threeNodeCluster.propose("a", "x");
+        threeNodeCluster.deliverAll();
         assertThat(leader.state.commitIndex()).isEqualTo(index);
         assertThat(leader.state.durableIndex()).isLessThan(index);
         assertThat(leader.applied).hasSize((int) index);
@@ -182,12 +182,12 @@ class RaftPaperLogTest {
 
     @Test
     void aLateSyncDoesNotMarkOverwrittenEntriesAsDurable() {
-        TinyNode follower = follower(1, 1);
+        ManualNode follower = follower(1, 1);
         follower.isDiskStalled = true;
         Output first = follower.step(new Input.Received(
-                id("b"), TinyGroup.incarnation("b"), append(2, 2, 1, 0, entry(3, 2), entry(4, 2), entry(5, 2))));
-        follower.step(
-                new Input.Received(id("b"), TinyGroup.incarnation("b"), append(3, 3, 2, 0, entry(4, 3), entry(5, 3))));
+                id("b"), ManualCluster.incarnation("b"), append(2, 2, 1, 0, entry(3, 2), entry(4, 2), entry(5, 2))));
+        follower.step(new Input.Received(
+                id("b"), ManualCluster.incarnation("b"), append(3, 3, 2, 0, entry(4, 3), entry(5, 3))));
         follower.step(new Input.Persisted(first.token()));
         assertThat(follower.state.durableIndex()).isEqualTo(3);
         follower.sync();
@@ -196,10 +196,14 @@ class RaftPaperLogTest {
 
     @Test
     void entryTimestampsNeverDecrease() {
-        TinyGroup one = TinyGroup.bootstrapped("a");
-        one.elect();
-        one.step("a", new Input.Propose(List.of(new Input.Proposal(1, Optional.empty(), Bytes.EMPTY)), 5000));
-        one.step("a", new Input.Propose(List.of(new Input.Proposal(2, Optional.empty(), Bytes.EMPTY)), 4000));
-        assertThat(one.node("a").applied).extracting(Entry::stampMillis).containsExactly(0L, 5000L, 5000L);
+        ManualCluster singleNodeCluster = ManualCluster.bootstrapped("a");
+        singleNodeCluster.elect();
+        singleNodeCluster.step(
+                "a", new Input.Propose(List.of(new Input.Proposal(1, Optional.empty(), Bytes.EMPTY)), 5000));
+        singleNodeCluster.step(
+                "a", new Input.Propose(List.of(new Input.Proposal(2, Optional.empty(), Bytes.EMPTY)), 4000));
+        assertThat(singleNodeCluster.node("a").applied)
+                .extracting(Entry::stampMillis)
+                .containsExactly(0L, 5000L, 5000L);
     }
 }

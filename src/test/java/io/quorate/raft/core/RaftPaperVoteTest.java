@@ -1,8 +1,8 @@
 package io.quorate.raft.core;
 
-import static io.quorate.raft.core.TinyGroup.configuration;
-import static io.quorate.raft.core.TinyGroup.disk;
-import static io.quorate.raft.core.TinyGroup.id;
+import static io.quorate.raft.core.ManualCluster.configuration;
+import static io.quorate.raft.core.ManualCluster.disk;
+import static io.quorate.raft.core.ManualCluster.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.raft.core.message.AppendRequest;
@@ -22,12 +22,12 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class RaftPaperVoteTest {
 
-    private final TinyGroup group = new TinyGroup(TinyGroup.SETTINGS);
+    private final ManualCluster cluster = new ManualCluster(ManualCluster.SETTINGS);
 
-    private TinyNode voter(long... terms) {
-        group.start("b");
-        group.start("c");
-        return group.start("a", disk(configuration("a", "b", "c"), terms));
+    private ManualNode voter(long... terms) {
+        cluster.start("b");
+        cluster.start("c");
+        return cluster.start("a", disk(configuration("a", "b", "c"), terms));
     }
 
     private static VoteRequest request(long term, boolean preVote, long lastIndex, long lastTerm) {
@@ -35,8 +35,8 @@ class RaftPaperVoteTest {
     }
 
     private VoteResponse responseTo(String from, VoteRequest request) {
-        group.deliver("a", from, request);
-        List<VoteResponse> answers = group.sentTo(from, VoteResponse.class);
+        cluster.deliver("a", from, request);
+        List<VoteResponse> answers = cluster.sentTo(from, VoteResponse.class);
         return answers.get(answers.size() - 1);
     }
 
@@ -46,7 +46,7 @@ class RaftPaperVoteTest {
         voter(1, 2, 2);
         assertThat(responseTo("b", request(5, false, lastIndex, lastTerm)).granted())
                 .isEqualTo(granted);
-        assertThat(group.state("a").term()).isEqualTo(5);
+        assertThat(cluster.state("a").term()).isEqualTo(5);
     }
 
     @Test
@@ -61,30 +61,30 @@ class RaftPaperVoteTest {
     @Test
     void aFollowerWithoutALeaderReportsWhyItsTermChanged() {
         voter(1, 2);
-        Input campaign = new Input.Received(id("b"), group.node("b").incarnation, request(5, false, 2, 2));
-        assertThat(group.step("a", campaign).leadership())
+        Input campaign = new Input.Received(id("b"), cluster.node("b").incarnation, request(5, false, 2, 2));
+        assertThat(cluster.step("a", campaign).leadership())
                 .hasValueSatisfying(change -> assertThat(change.reason()).isEqualTo("b campaigns in term 5"));
     }
 
     @Test
     void aVoteIsSentOnlyAfterItIsDurable() {
-        TinyNode voter = voter(1, 2);
+        ManualNode voter = voter(1, 2);
         voter.isDiskStalled = true;
-        group.deliver("a", "b", request(5, false, 2, 2));
-        assertThat(group.sentTo("b", VoteResponse.class)).isEmpty();
+        cluster.deliver("a", "b", request(5, false, 2, 2));
+        assertThat(cluster.sentTo("b", VoteResponse.class)).isEmpty();
         voter.crash();
         voter.restart();
         assertThat(voter.state.votedFor()).isEmpty();
         voter.isDiskStalled = false;
-        group.run(Duration.ofSeconds(1));
-        group.deliver("a", "b", request(7, false, 2, 2));
+        cluster.run(Duration.ofSeconds(1));
+        cluster.deliver("a", "b", request(7, false, 2, 2));
         assertThat(voter.disk.votedFor()).contains(id("b"));
-        assertThat(group.sentTo("b", VoteResponse.class)).last().isEqualTo(new VoteResponse(7, false, true));
+        assertThat(cluster.sentTo("b", VoteResponse.class)).last().isEqualTo(new VoteResponse(7, false, true));
     }
 
     @Test
     void aPreVoteChangesNothing() {
-        TinyNode voter = voter(1, 2);
+        ManualNode voter = voter(1, 2);
         assertThat(responseTo("b", request(9, true, 2, 2))).isEqualTo(new VoteResponse(9, true, true));
         assertThat(responseTo("c", request(9, true, 2, 2)).granted()).isTrue();
         assertThat(voter.state.term()).isEqualTo(2);
@@ -96,8 +96,8 @@ class RaftPaperVoteTest {
     void stalePreVotesAndHeartbeatsAreAnsweredWithTheCurrentTerm() {
         voter(1, 7);
         assertThat(responseTo("b", request(3, true, 9, 2))).isEqualTo(new VoteResponse(7, true, false));
-        group.deliver("a", "c", new AppendRequest(3, 0, 0, List.of(), 0, 4));
-        assertThat(group.sentTo("c", AppendResponse.class))
+        cluster.deliver("a", "c", new AppendRequest(3, 0, 0, List.of(), 0, 4));
+        assertThat(cluster.sentTo("c", AppendResponse.class))
                 .last()
                 .extracting(AppendResponse::term)
                 .isEqualTo(7L);
@@ -105,56 +105,58 @@ class RaftPaperVoteTest {
 
     @Test
     void aVoterWithRecentLeaderContactIgnoresCandidatesAndTheirTerms() {
-        TinyNode voter = voter(1, 2);
-        group.deliver("a", "b", new AppendRequest(2, 2, 2, List.of(), 0, 1));
-        group.now += Duration.ofMillis(999).toNanos();
+        ManualNode voter = voter(1, 2);
+        cluster.deliver("a", "b", new AppendRequest(2, 2, 2, List.of(), 0, 1));
+        cluster.now += Duration.ofMillis(999).toNanos();
         assertThat(responseTo("c", request(8, false, 9, 9)).granted()).isFalse();
         assertThat(responseTo("c", request(8, true, 9, 9)).granted()).isFalse();
         assertThat(voter.state.term()).isEqualTo(2);
         assertThat(voter.state.leader()).contains(id("b"));
-        group.now += Duration.ofMillis(2).toNanos();
+        cluster.now += Duration.ofMillis(2).toNanos();
         assertThat(responseTo("c", request(8, false, 9, 9)).granted()).isTrue();
     }
 
     /** The node's last leader contact was kept only in memory, and that leader may still hold a lease. */
     @Test
     void aRestartedNodeGrantsNoVoteForOneElectionTimeout() {
-        TinyNode voter = voter(1, 2);
+        ManualNode voter = voter(1, 2);
         voter.crash();
         voter.restart();
         assertThat(responseTo("b", request(5, false, 2, 2)).granted()).isFalse();
-        group.now += Duration.ofMillis(1001).toNanos();
+        cluster.now += Duration.ofMillis(1001).toNanos();
         assertThat(responseTo("b", request(5, false, 2, 2)).granted()).isTrue();
     }
 
     @Test
     void aNodeOutsideItsOwnConfigurationStillGrantsVotes() {
-        group.start("b");
-        group.start("a", disk(configuration("b", "c"), 1, 2));
+        cluster.start("b");
+        cluster.start("a", disk(configuration("b", "c"), 1, 2));
         assertThat(responseTo("b", request(5, false, 2, 2)).granted()).isTrue();
     }
 
     @Test
     void aTransferOverridesLeaderStickinessUnlessItWasAborted() {
         voter(1, 2);
-        group.deliver("a", "b", new AppendRequest(2, 2, 2, List.of(), 0, 10));
-        VoteRequest late = new VoteRequest(3, false, 2, 2, OptionalLong.of(9));
-        assertThat(responseTo("c", late).granted()).isFalse();
+        cluster.deliver("a", "b", new AppendRequest(2, 2, 2, List.of(), 0, 10));
+        VoteRequest staleRequest = new VoteRequest(3, false, 2, 2, OptionalLong.of(9));
+        assertThat(responseTo("c", staleRequest).granted()).isFalse();
         VoteRequest valid = new VoteRequest(3, false, 2, 2, OptionalLong.of(10));
         assertThat(responseTo("c", valid).granted()).isTrue();
     }
 
     @Test
     void anotherIncarnationOfAVoterIsNotCounted() {
-        group.start("a", disk(configuration("a", "b", "c"), 1, 2));
-        group.start("b", TinyGroup.incarnation("another disk of b"));
-        group.start("c");
-        group.run(Duration.ofSeconds(3));
-        assertThat(group.state("a").role()).isEqualTo(Role.LEADER);
-        assertThat(group.peer("a", "b").isAdmitted()).isFalse();
-        group.node("c").crash();
-        group.run(Duration.ofSeconds(3));
-        assertThat(group.state("a").role()).isNotEqualTo(Role.LEADER);
-        assertThat(group.state("b").log().lastIndex()).as("b still receives entries").isEqualTo(3);
+        cluster.start("a", disk(configuration("a", "b", "c"), 1, 2));
+        cluster.start("b", ManualCluster.incarnation("another disk of b"));
+        cluster.start("c");
+        cluster.run(Duration.ofSeconds(3));
+        assertThat(cluster.state("a").role()).isEqualTo(Role.LEADER);
+        assertThat(cluster.peer("a", "b").isAdmitted()).isFalse();
+        cluster.node("c").crash();
+        cluster.run(Duration.ofSeconds(3));
+        assertThat(cluster.state("a").role()).isNotEqualTo(Role.LEADER);
+        assertThat(cluster.state("b").log().lastIndex())
+                .as("b still receives entries")
+                .isEqualTo(3);
     }
 }

@@ -1,7 +1,7 @@
 package io.quorate.raft.core;
 
-import static io.quorate.raft.core.TinyGroup.id;
-import static io.quorate.raft.core.TinyGroup.incarnation;
+import static io.quorate.raft.core.ManualCluster.id;
+import static io.quorate.raft.core.ManualCluster.incarnation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.raft.core.log.DurableState;
@@ -18,91 +18,91 @@ import org.junit.jupiter.api.Test;
 /** A node starts from an older copy of its store. */
 class RollbackTest {
 
-    private final TinyGroup group = TinyGroup.bootstrapped("a", "b", "c");
+    private final ManualCluster cluster = ManualCluster.bootstrapped("a", "b", "c");
 
     /** Leader a and follower b commit entries that c lacks; then b gets its earlier disk back. Returns the last index. */
     private long rollBackBWhileCLags() {
-        group.elect("a");
-        group.run(Duration.ofSeconds(1));
-        DurableState copy = group.node("b").disk;
-        group.node("c").crash();
+        cluster.elect("a");
+        cluster.run(Duration.ofSeconds(1));
+        DurableState oldDisk = cluster.node("b").disk;
+        cluster.node("c").crash();
         long last = 0;
         for (int i = 0; i < 20; i++) {
-            last = group.propose("a", "key" + i);
+            last = cluster.propose("a", "key" + i);
         }
-        group.run(Duration.ofMillis(300));
-        assertThat(group.state("a").commitIndex()).isEqualTo(last);
-        group.node("b").crash();
-        group.node("b").disk = copy;
+        cluster.run(Duration.ofMillis(300));
+        assertThat(cluster.state("a").commitIndex()).isEqualTo(last);
+        cluster.node("b").crash();
+        cluster.node("b").disk = oldDisk;
         return last;
     }
 
     private void restart(String name) {
-        group.node(name).restart();
-        group.step(name, new Input.Rejoining());
+        cluster.node(name).restart();
+        cluster.step(name, new Input.Rejoining());
     }
 
     private void report(String from, String to) {
-        group.step(to, new Input.Reported(id(from), group.state(from).report()));
+        cluster.step(to, new Input.Reported(id(from), cluster.state(from).report()));
     }
 
     @Test
     void theLeaderStopsCountingAFollowerThatLostAcknowledgedEntries() {
         long last = rollBackBWhileCLags();
         restart("b");
-        group.run(Duration.ofMillis(300));
+        cluster.run(Duration.ofMillis(300));
 
-        assertThat(group.peer("a", "b").isAdmitted()).isFalse();
-        assertThat(group.state("b").isRolledBack(group.state("a").report())).isTrue();
-        assertThat(group.state("b").whyNotReady()).isPresent();
-        group.propose("a", "more");
-        group.run(Duration.ofMillis(300));
-        assertThat(group.state("a").commitIndex()).isEqualTo(last);
+        assertThat(cluster.peer("a", "b").isAdmitted()).isFalse();
+        assertThat(cluster.state("b").isRolledBack(cluster.state("a").report())).isTrue();
+        assertThat(cluster.state("b").whyNotReady()).isPresent();
+        cluster.propose("a", "more");
+        cluster.run(Duration.ofMillis(300));
+        assertThat(cluster.state("a").commitIndex()).isEqualTo(last);
     }
 
     @Test
-    void aLateRejectionIsNoRollback() {
-        group.elect("a");
-        long round = group.state("a").round();
-        long last = group.propose("a", "key");
-        group.settle();
+    void aDelayedRejectionIsNotTreatedAsARollback() {
+        cluster.elect("a");
+        long round = cluster.state("a").round();
+        long last = cluster.propose("a", "key");
+        cluster.deliverAll();
 
-        group.deliver("a", "b", new AppendResponse(group.state("a").term(), false, last - 1, 1, round));
+        cluster.deliver("a", "b", new AppendResponse(cluster.state("a").term(), false, last - 1, 1, round));
 
-        assertThat(group.peer("a", "b").match()).isEqualTo(last);
-        assertThat(group.state("a").report().rolledBack()).isEmpty();
+        assertThat(cluster.peer("a", "b").match()).isEqualTo(last);
+        assertThat(cluster.state("a").report().rolledBack()).isEmpty();
     }
 
     @Test
     void noLeaderIsElectedWithoutEntriesThatWereReportedAsCommitted() {
         long last = rollBackBWhileCLags();
-        group.isolate("a");
+        cluster.isolate("a");
         restart("b");
         restart("c");
         report("a", "b");
-        group.run(Duration.ofSeconds(30));
+        cluster.run(Duration.ofSeconds(30));
 
-        assertThat(group.leader()).isEmpty();
-        assertThat(group.state("b").whyNotReady()).isPresent();
+        assertThat(cluster.leader()).isEmpty();
+        assertThat(cluster.state("b").whyNotReady()).isPresent();
 
-        group.heal();
-        assertThat(group.elect().id).isEqualTo(id("a"));
-        group.run(Duration.ofSeconds(1));
-        assertThat(group.state("b").commitIndex()).isGreaterThan(last);
-        assertThat(group.state("b").whyNotReady()).isEmpty();
+        cluster.heal();
+        assertThat(cluster.elect().id).isEqualTo(id("a"));
+        cluster.run(Duration.ofSeconds(1));
+        assertThat(cluster.state("b").commitIndex()).isGreaterThan(last);
+        assertThat(cluster.state("b").whyNotReady()).isEmpty();
     }
 
     /** After a restart, node a knows that it has the entries, but not that they are committed. */
     @Test
     void theNodeWithTheLongestLogWinsEvenIfItRestartsLast() {
         rollBackBWhileCLags();
-        group.node("a").crash();
+        cluster.node("a").crash();
         restart("b");
         restart("c");
         report("b", "c");
         report("c", "b");
-        group.run(Duration.ofMillis(2_800));
-        assertThat(group.leader()).isEmpty();
+        cluster.run(Duration.ofMillis(2_800));
+        assertThat(cluster.leader()).isEmpty();
 
         restart("a");
         for (String other : List.of("b", "c")) {
@@ -110,42 +110,42 @@ class RollbackTest {
             report(other, "a");
         }
 
-        assertThat(group.elect().id).isEqualTo(id("a"));
+        assertThat(cluster.elect().id).isEqualTo(id("a"));
     }
 
     @Test
     void aRestartedMajorityElectsALeaderWithoutTheVoterThatIsDown() {
-        group.elect("a");
-        group.run(Duration.ofSeconds(1));
-        group.node("a").crash();
+        cluster.elect("a");
+        cluster.run(Duration.ofSeconds(1));
+        cluster.node("a").crash();
         restart("b");
         restart("c");
         report("b", "c");
         report("c", "b");
 
-        assertThat(group.elect().id).isNotEqualTo(id("a"));
+        assertThat(cluster.elect().id).isNotEqualTo(id("a"));
     }
 
     @Test
-    void aStartedNodeGrantsNoVoteInATermThatHadBegunBefore() {
-        group.start("b", TinyGroup.disk(TinyGroup.configuration("a", "b", "c"), 1, 1));
-        group.step("b", new Input.Rejoining());
+    void aRestartedNodeGrantsNoVoteInATermThatBeganBeforeItsRestart() {
+        cluster.start("b", ManualCluster.disk(ManualCluster.configuration("a", "b", "c"), 1, 1));
+        cluster.step("b", new Input.Rejoining());
         LogPosition end = new LogPosition(1, 2);
-        group.step("b", new Input.Reported(id("a"), new LogReport(5, end, end, List.of())));
-        group.step("b", new Input.Reported(id("c"), new LogReport(4, end, end, List.of())));
+        cluster.step("b", new Input.Reported(id("a"), new LogReport(5, end, end, List.of())));
+        cluster.step("b", new Input.Reported(id("c"), new LogReport(4, end, end, List.of())));
 
-        group.deliver("b", "c", new VoteRequest(5, false, 2, 1, OptionalLong.empty()));
-        group.deliver("b", "c", new VoteRequest(6, false, 2, 1, OptionalLong.empty()));
+        cluster.deliver("b", "c", new VoteRequest(5, false, 2, 1, OptionalLong.empty()));
+        cluster.deliver("b", "c", new VoteRequest(6, false, 2, 1, OptionalLong.empty()));
 
-        assertThat(group.sentTo("c", VoteResponse.class))
+        assertThat(cluster.sentTo("c", VoteResponse.class))
                 .containsExactly(new VoteResponse(5, false, false), new VoteResponse(6, false, true));
     }
 
     @Test
     void aNodeThatLeadsKeepsItsIncarnation() {
-        group.elect("a");
+        cluster.elect("a");
         LogReport stale = new LogReport(0, LogPosition.START, LogPosition.START, List.of(incarnation("a")));
 
-        assertThat(group.state("a").isRolledBack(stale)).isFalse();
+        assertThat(cluster.state("a").isRolledBack(stale)).isFalse();
     }
 }

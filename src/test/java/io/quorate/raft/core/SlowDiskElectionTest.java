@@ -12,29 +12,29 @@ import org.junit.jupiter.api.Test;
 class SlowDiskElectionTest {
 
     @Test
-    void aCandidateDoesNotCampaignAnewBeforeItsOwnVoteIsOnDisk() {
-        TinyGroup group = TinyGroup.bootstrapped("a", "b", "c");
-        group.node("a").isDiskStalled = true;
-        group.run(Duration.ofSeconds(8));
-        assertThat(group.state("a").term()).isEqualTo(1);
-        assertThat(group.state("a").role()).isEqualTo(Role.CANDIDATE);
-        group.node("a").isDiskStalled = false;
-        group.node("a").sync();
-        group.settle();
-        assertThat(group.state("a").role()).isEqualTo(Role.LEADER);
+    void aCandidateStartsNoNewElectionBeforeItsOwnVoteIsOnDisk() {
+        ManualCluster cluster = ManualCluster.bootstrapped("a", "b", "c");
+        cluster.node("a").isDiskStalled = true;
+        cluster.run(Duration.ofSeconds(8));
+        assertThat(cluster.state("a").term()).isEqualTo(1);
+        assertThat(cluster.state("a").role()).isEqualTo(Role.CANDIDATE);
+        cluster.node("a").isDiskStalled = false;
+        cluster.node("a").sync();
+        cluster.deliverAll();
+        assertThat(cluster.state("a").role()).isEqualTo(Role.LEADER);
     }
 
     @Test
     void aNewLeaderWaitsForSlowAnswers() {
-        TinyGroup group = TinyGroup.bootstrapped("a", "b", "c");
-        group.dropFilter = packet -> packet.message() instanceof AppendRequest;
-        while (group.leader().isEmpty()) {
-            group.run(TinyGroup.TICK);
+        ManualCluster cluster = ManualCluster.bootstrapped("a", "b", "c");
+        cluster.dropFilter = packet -> packet.message() instanceof AppendRequest;
+        while (cluster.leader().isEmpty()) {
+            cluster.run(ManualCluster.TICK);
         }
-        group.run(Duration.ofMillis(1500));
-        assertThat(group.state("a").role()).isEqualTo(Role.LEADER);
-        group.run(Duration.ofMillis(600));
-        assertThat(group.state("a").role()).isNotEqualTo(Role.LEADER);
+        cluster.run(Duration.ofMillis(1500));
+        assertThat(cluster.state("a").role()).isEqualTo(Role.LEADER);
+        cluster.run(Duration.ofMillis(600));
+        assertThat(cluster.state("a").role()).isNotEqualTo(Role.LEADER);
     }
 
     /** Each disk syncs all pending writes once per interval, and the disks are out of phase. */
@@ -48,23 +48,23 @@ class SlowDiskElectionTest {
     }
 
     private static long secondsToElect(int syncMillis) {
-        TinyGroup group = TinyGroup.bootstrapped("a", "b", "c");
-        long began = group.now;
+        ManualCluster cluster = ManualCluster.bootstrapped("a", "b", "c");
+        long startNanos = cluster.now;
         for (String name : List.of("a", "b", "c")) {
-            group.step(name, new Input.Bootstrap(TinyGroup.configuration("a", "b", "c")));
-            group.node(name).isDiskStalled = true;
+            cluster.step(name, new Input.Bootstrap(ManualCluster.configuration("a", "b", "c")));
+            cluster.node(name).isDiskStalled = true;
         }
-        for (int tick = 1; group.leader().isEmpty() && tick < 30_000; tick++) {
-            group.run(TinyGroup.TICK);
+        for (int tick = 1; cluster.leader().isEmpty() && tick < 30_000; tick++) {
+            cluster.run(ManualCluster.TICK);
             int phase = 0;
-            for (TinyNode node : group.nodes.values()) {
+            for (ManualNode node : cluster.nodes.values()) {
                 if ((tick + phase) % (syncMillis / 10) == 0) {
                     node.sync();
                 }
                 phase += syncMillis / 30;
             }
-            group.settle();
+            cluster.deliverAll();
         }
-        return Duration.ofNanos(group.now - began).toSeconds();
+        return Duration.ofNanos(cluster.now - startNanos).toSeconds();
     }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** The leader compacts its log again while a follower receives the previous snapshot. */
 class SnapshotOutrunTest {
 
-    private static final RaftSettings KEEPS_NOTHING = new RaftSettings(
+    private static final RaftSettings NO_RETAINED_ENTRIES = new RaftSettings(
             Duration.ofSeconds(1),
             Duration.ofMillis(100),
             Duration.ofMillis(800),
@@ -28,34 +28,35 @@ class SnapshotOutrunTest {
 
     @Test
     void theLeaderSendsANewerSnapshotAfterCompactingDuringATransfer() {
-        TinyGroup group = TinyGroup.bootstrapped(KEEPS_NOTHING, "a", "b", "c");
-        group.elect("a");
-        group.isolate("c");
-        proposeAndCompact(group);
-        SnapshotMeta first = group.state("a").snapshot().orElseThrow();
-        group.dropFilter = packet -> packet.message() instanceof SnapshotChunk;
-        group.run(Duration.ofMillis(500));
-        assertThat(group.state("a").peers())
+        ManualCluster cluster = ManualCluster.bootstrapped(NO_RETAINED_ENTRIES, "a", "b", "c");
+        cluster.elect("a");
+        cluster.isolate("c");
+        proposeAndCompact(cluster);
+        SnapshotMeta first = cluster.state("a").snapshot().orElseThrow();
+        cluster.dropFilter = packet -> packet.message() instanceof SnapshotChunk;
+        cluster.run(Duration.ofMillis(500));
+        assertThat(cluster.state("a").peers())
                 .hasEntrySatisfying(
-                        TinyGroup.id("c"), peer -> assertThat(peer.mode()).isEqualTo("snapshot"));
+                        ManualCluster.id("c"), peer -> assertThat(peer.mode()).isEqualTo("snapshot"));
 
-        proposeAndCompact(group);
+        proposeAndCompact(cluster);
         SnapshotAck installed = new SnapshotAck(
-                group.state("a").term(),
+                cluster.state("a").term(),
                 first.index(),
                 0,
                 true,
-                group.state("a").round());
-        Output output = group.step("a", new Input.Received(TinyGroup.id("c"), TinyGroup.incarnation("c"), installed));
+                cluster.state("a").round());
+        Output output =
+                cluster.step("a", new Input.Received(ManualCluster.id("c"), ManualCluster.incarnation("c"), installed));
 
-        assertThat(output.sendSnapshot()).containsExactly(TinyGroup.id("c"));
+        assertThat(output.sendSnapshot()).containsExactly(ManualCluster.id("c"));
     }
 
-    private static void proposeAndCompact(TinyGroup group) {
+    private static void proposeAndCompact(ManualCluster cluster) {
         for (int i = 0; i < 5; i++) {
-            group.propose("a", "x" + i);
-            group.settle();
+            cluster.propose("a", "x" + i);
+            cluster.deliverAll();
         }
-        group.node("a").snapshot();
+        cluster.node("a").snapshot();
     }
 }

@@ -1,9 +1,9 @@
 package io.quorate.raft.core;
 
-import static io.quorate.raft.core.TinyGroup.chunk;
-import static io.quorate.raft.core.TinyGroup.configuration;
-import static io.quorate.raft.core.TinyGroup.disk;
-import static io.quorate.raft.core.TinyGroup.id;
+import static io.quorate.raft.core.ManualCluster.chunk;
+import static io.quorate.raft.core.ManualCluster.configuration;
+import static io.quorate.raft.core.ManualCluster.disk;
+import static io.quorate.raft.core.ManualCluster.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.raft.core.log.SnapshotMeta;
@@ -22,18 +22,18 @@ class SnapshotTest {
         return new SnapshotMeta(index, term, 0, configuration("a", "b", "c"), 1);
     }
 
-    private final TinyGroup group = TinyGroup.bootstrapped(TinyGroup.settings(10, 5), "a", "b", "c");
+    private final ManualCluster cluster = ManualCluster.bootstrapped(ManualCluster.settings(10, 5), "a", "b", "c");
 
     private void propose(int commands) {
         for (int i = 0; i < commands; i++) {
-            group.propose("a", "x");
-            group.settle();
+            cluster.propose("a", "x");
+            cluster.deliverAll();
         }
     }
 
     @Test
     void aSnapshotIsRequestedAtTheEntryThresholdAndALogTailIsKept() {
-        TinyNode leader = group.elect();
+        ManualNode leader = cluster.elect();
         propose(8);
         assertThat(leader.outputs).noneMatch(Output::wantsSnapshot);
         propose(2);
@@ -46,8 +46,8 @@ class SnapshotTest {
 
     @Test
     void aLongerTailIsKeptWhileAFollowerCatchesUp() {
-        TinyNode leader = group.elect();
-        group.dropFilter = packet -> packet.message() instanceof AppendRequest request
+        ManualNode leader = cluster.elect();
+        cluster.dropFilter = packet -> packet.message() instanceof AppendRequest request
                 && packet.to().equals(id("c"))
                 && !request.entries().isEmpty();
         propose(30);
@@ -58,34 +58,34 @@ class SnapshotTest {
     /** The tail is kept in memory, which thousands of large entries would exhaust. */
     @Test
     void theTailOfLargeEntriesIsLimitedInBytes() {
-        TinyGroup large = TinyGroup.bootstrapped(snapshotsAfterBytes(10_000), "a", "b", "c");
-        TinyNode leader = large.elect();
+        ManualCluster byteLimitedCluster = ManualCluster.bootstrapped(snapshotsAfterBytes(10_000), "a", "b", "c");
+        ManualNode leader = byteLimitedCluster.elect();
         String command = "x".repeat(1_000);
         for (int i = 0; i < 200; i++) {
-            large.propose("a", command);
-            large.settle();
+            byteLimitedCluster.propose("a", command);
+            byteLimitedCluster.deliverAll();
         }
         assertThat(leader.outputs).anyMatch(Output::wantsSnapshot);
         leader.snapshot();
-        assertThat(bytes(leader)).isBetween(38_000L, 40_000L);
+        assertThat(logBytes(leader)).isBetween(38_000L, 40_000L);
 
-        large.dropFilter = packet -> packet.message() instanceof AppendRequest request
+        byteLimitedCluster.dropFilter = packet -> packet.message() instanceof AppendRequest request
                 && packet.to().equals(id("c"))
                 && !request.entries().isEmpty();
         for (int i = 0; i < 200; i++) {
-            large.propose("a", command);
-            large.settle();
+            byteLimitedCluster.propose("a", command);
+            byteLimitedCluster.deliverAll();
         }
         leader.snapshot();
-        assertThat(bytes(leader)).as("while c catches up").isBetween(158_000L, 160_000L);
+        assertThat(logBytes(leader)).as("while c catches up").isBetween(158_000L, 160_000L);
     }
 
-    private static long bytes(TinyNode node) {
+    private static long logBytes(ManualNode node) {
         return node.state.log().bytes(0, node.state.log().lastIndex());
     }
 
     private static RaftSettings snapshotsAfterBytes(int bytes) {
-        RaftSettings defaults = TinyGroup.SETTINGS;
+        RaftSettings defaults = ManualCluster.SETTINGS;
         return new RaftSettings(
                 defaults.electionTimeout(),
                 defaults.heartbeat(),
@@ -104,27 +104,28 @@ class SnapshotTest {
 
     @Test
     void aFollowerThatNeedsCompactedEntriesGetsTheSnapshot() {
-        TinyNode leader = group.elect();
-        group.node("c").crash();
+        ManualNode leader = cluster.elect();
+        cluster.node("c").crash();
         propose(40);
         leader.snapshot();
-        group.node("c").restart();
-        group.run(Duration.ofSeconds(1));
-        assertThat(group.node("c").outputs).anyMatch(output -> output.restore().isPresent());
-        assertThat(group.state("c").commitIndex()).isEqualTo(41);
+        cluster.node("c").restart();
+        cluster.run(Duration.ofSeconds(1));
+        assertThat(cluster.node("c").outputs)
+                .anyMatch(output -> output.restore().isPresent());
+        assertThat(cluster.state("c").commitIndex()).isEqualTo(41);
         propose(1);
-        assertThat(group.state("c").log().lastIndex()).isEqualTo(42);
-        assertThat(group.peer("a", "c").mode()).isEqualTo("replicate");
+        assertThat(cluster.state("c").log().lastIndex()).isEqualTo(42);
+        assertThat(cluster.peer("a", "c").mode()).isEqualTo("replicate");
     }
 
     @Test
     void anOutdatedSnapshotIsIgnoredAndAcknowledged() {
-        group.elect();
+        cluster.elect();
         propose(5);
-        Output output = group.node("b").step(new Input.SnapshotReceived(meta(3, 1)));
+        Output output = cluster.node("b").step(new Input.SnapshotReceived(meta(3, 1)));
         assertThat(output.writes()).isEmpty();
         assertThat(output.restore()).isEmpty();
-        assertThat(group.sentTo("a", SnapshotAck.class))
+        assertThat(cluster.sentTo("a", SnapshotAck.class))
                 .last()
                 .extracting(SnapshotAck::installed)
                 .isEqualTo(true);
@@ -132,17 +133,17 @@ class SnapshotTest {
 
     @Test
     void aSnapshotIsAcknowledgedOnceItIsDurable() {
-        TinyGroup alone = new TinyGroup(TinyGroup.SETTINGS);
-        alone.start("b");
-        TinyNode node = alone.start("a", disk(configuration("a", "b", "c"), 1, 1));
-        alone.deliver("a", "b", new AppendRequest(2, 2, 1, List.of(), 0, 1));
+        ManualCluster unbootstrappedCluster = new ManualCluster(ManualCluster.SETTINGS);
+        unbootstrappedCluster.start("b");
+        ManualNode node = unbootstrappedCluster.start("a", disk(configuration("a", "b", "c"), 1, 1));
+        unbootstrappedCluster.deliver("a", "b", new AppendRequest(2, 2, 1, List.of(), 0, 1));
         node.isDiskStalled = true;
-        alone.deliver("a", "b", chunk(2, meta(9, 2), 1));
-        assertThat(alone.sentTo("b", SnapshotAck.class)).isEmpty();
+        unbootstrappedCluster.deliver("a", "b", chunk(2, meta(9, 2), 1));
+        assertThat(unbootstrappedCluster.sentTo("b", SnapshotAck.class)).isEmpty();
         assertThat(node.state.log().lastIndex()).isEqualTo(9);
         assertThat(node.state.durableIndex()).isLessThan(9);
         node.sync();
-        assertThat(alone.sentTo("b", SnapshotAck.class))
+        assertThat(unbootstrappedCluster.sentTo("b", SnapshotAck.class))
                 .singleElement()
                 .extracting(SnapshotAck::installed)
                 .isEqualTo(true);
@@ -152,19 +153,21 @@ class SnapshotTest {
 
     @Test
     void aChunkOfTheCurrentTermCountsAsLeaderContactAndIsPassedOn() {
-        TinyGroup alone = new TinyGroup(TinyGroup.SETTINGS);
-        alone.start("b");
-        TinyNode node = alone.start("a", disk(configuration("a", "b", "c"), 1, 1));
+        ManualCluster unbootstrappedCluster = new ManualCluster(ManualCluster.SETTINGS);
+        unbootstrappedCluster.start("b");
+        ManualNode node = unbootstrappedCluster.start("a", disk(configuration("a", "b", "c"), 1, 1));
         SnapshotChunk chunk = chunk(2, meta(9, 2), 1);
-        Transition next =
-                node.core.step(node.state, alone.now, new Input.Received(id("b"), TinyGroup.incarnation("b"), chunk));
+        Transition next = node.core.step(
+                node.state,
+                unbootstrappedCluster.now,
+                new Input.Received(id("b"), ManualCluster.incarnation("b"), chunk));
         assertThat(next.output().chunk()).contains(chunk);
         assertThat(next.state().leader()).contains(id("b"));
-        assertThat(next.state().leaderHeardAtNanos()).hasValue(alone.now);
+        assertThat(next.state().leaderHeardAtNanos()).hasValue(unbootstrappedCluster.now);
         Transition old = node.core.step(
                 next.state(),
-                alone.now,
-                new Input.Received(id("c"), TinyGroup.incarnation("c"), chunk(1, meta(9, 2), 1)));
+                unbootstrappedCluster.now,
+                new Input.Received(id("c"), ManualCluster.incarnation("c"), chunk(1, meta(9, 2), 1)));
         assertThat(old.output().chunk()).isEmpty();
         assertThat(old.output().sendNow())
                 .singleElement()
@@ -175,10 +178,10 @@ class SnapshotTest {
     /** A snapshot carries its configuration, which applies when the log contains none. */
     @Test
     void theConfigurationOfTheSnapshotIsInForce() {
-        TinyGroup alone = new TinyGroup(TinyGroup.SETTINGS);
-        alone.start("b");
-        TinyNode node = alone.start("a");
-        alone.deliver("a", "b", chunk(2, meta(9, 2), 1));
+        ManualCluster unbootstrappedCluster = new ManualCluster(ManualCluster.SETTINGS);
+        unbootstrappedCluster.start("b");
+        ManualNode node = unbootstrappedCluster.start("a");
+        unbootstrappedCluster.deliver("a", "b", chunk(2, meta(9, 2), 1));
         assertThat(node.state.configuration()).contains(configuration("a", "b", "c"));
         assertThat(node.disk
                         .with(new Write.HardState(9, java.util.Optional.empty()))
@@ -192,39 +195,39 @@ class SnapshotTest {
 
     @Test
     void aSecondSnapshotIsSentWhenTheLogWasCompactedPastTheFirst() {
-        TinyNode leader = group.elect();
-        group.node("c").crash();
+        ManualNode leader = cluster.elect();
+        cluster.node("c").crash();
         propose(40);
         leader.snapshot();
         SnapshotMeta first = leader.state.snapshot().orElseThrow();
-        group.dropFilter = packet -> packet.message() instanceof SnapshotChunk;
-        group.node("c").restart();
-        group.run(Duration.ofMillis(300));
-        assertThat(group.peer("a", "c").mode()).isEqualTo("snapshot");
+        cluster.dropFilter = packet -> packet.message() instanceof SnapshotChunk;
+        cluster.node("c").restart();
+        cluster.run(Duration.ofMillis(300));
+        assertThat(cluster.peer("a", "c").mode()).isEqualTo("snapshot");
         propose(60);
         leader.snapshot();
-        group.heal();
-        group.deliver("c", "a", chunk(leader.state.term(), first, leader.state.round()));
-        group.settle();
-        group.run(Duration.ofMillis(50));
-        assertThat(group.state("c").commitIndex()).isEqualTo(101);
+        cluster.heal();
+        cluster.deliver("c", "a", chunk(leader.state.term(), first, leader.state.round()));
+        cluster.deliverAll();
+        cluster.run(Duration.ofMillis(50));
+        assertThat(cluster.state("c").commitIndex()).isEqualTo(101);
     }
 
     @Test
     void aFailedSnapshotTransferIsRetried() {
-        TinyNode leader = group.elect();
-        group.node("c").crash();
+        ManualNode leader = cluster.elect();
+        cluster.node("c").crash();
         propose(40);
         leader.snapshot();
-        group.dropFilter = packet -> packet.message() instanceof SnapshotChunk;
-        group.node("c").restart();
-        group.run(Duration.ofMillis(500));
-        int before = leader.answers(Output::sendSnapshot).size();
+        cluster.dropFilter = packet -> packet.message() instanceof SnapshotChunk;
+        cluster.node("c").restart();
+        cluster.run(Duration.ofMillis(500));
+        int before = leader.collectOutputs(Output::sendSnapshot).size();
         assertThat(before).isPositive();
         leader.step(new Input.SnapshotSendFailed(id("c")));
-        group.heal();
-        group.run(Duration.ofMillis(500));
-        assertThat(leader.answers(Output::sendSnapshot).size()).isGreaterThan(before);
-        assertThat(group.state("c").commitIndex()).isEqualTo(41);
+        cluster.heal();
+        cluster.run(Duration.ofMillis(500));
+        assertThat(leader.collectOutputs(Output::sendSnapshot).size()).isGreaterThan(before);
+        assertThat(cluster.state("c").commitIndex()).isEqualTo(41);
     }
 }

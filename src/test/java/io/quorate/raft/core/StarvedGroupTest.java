@@ -2,8 +2,8 @@ package io.quorate.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.raft.core.ManualCluster.Packet;
 import io.quorate.raft.core.Output.ReadAnswer;
-import io.quorate.raft.core.TinyGroup.Packet;
 import io.quorate.raft.core.membership.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,17 +21,17 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class StarvedGroupTest {
 
-    private static final Duration MAX_SCHEDULING_DELAY = TinyGroup.SETTINGS.electionTimeout();
+    private static final Duration MAX_SCHEDULING_DELAY = ManualCluster.SETTINGS.electionTimeout();
     private static final Duration STEP = Duration.ofMillis(1);
 
-    private final TinyGroup group = TinyGroup.bootstrapped("a", "b", "c");
+    private final ManualCluster cluster = ManualCluster.bootstrapped("a", "b", "c");
     private final Map<NodeId, List<Packet>> inboxes = new HashMap<>();
     private final Map<NodeId, Long> runsAgainAt = new HashMap<>();
 
     @BeforeEach
     void elect() {
-        group.elect();
-        group.nodes.values().forEach(node -> node.isDiskStalled = true);
+        cluster.elect();
+        cluster.nodes.values().forEach(node -> node.isDiskStalled = true);
     }
 
     @ParameterizedTest(name = "seed {0}")
@@ -41,17 +41,17 @@ class StarvedGroupTest {
         long term = leader().state.term();
         for (int second = 0; second < 120; second++) {
             long before = leader().state.commitIndex();
-            group.propose(leader().id.text(), "word");
-            group.nodes.values().stream()
+            cluster.propose(leader().id.text(), "word");
+            cluster.nodes.values().stream()
                     .filter(node -> node != leader())
-                    .forEach(node -> node.step(new Input.ReadIndex(group.now)));
-            starve(random, Duration.ofSeconds(4));
+                    .forEach(node -> node.step(new Input.ReadIndex(cluster.now)));
+            runWithSchedulingDelays(random, Duration.ofSeconds(4));
             assertThat(leader().state.commitIndex()).isGreaterThan(before);
             assertThat(leader().state.term()).isEqualTo(term);
         }
-        group.nodes.values().stream()
+        cluster.nodes.values().stream()
                 .filter(node -> node != leader())
-                .forEach(node -> assertThat(node.answers(Output::reads))
+                .forEach(node -> assertThat(node.collectOutputs(Output::reads))
                         .hasSize(120)
                         .allMatch(ReadAnswer.Granted.class::isInstance));
     }
@@ -62,8 +62,8 @@ class StarvedGroupTest {
         Random random = new Random(seed);
         leader().crash();
         Duration waited = Duration.ZERO;
-        while (group.leader().isEmpty()) {
-            starve(random, STEP);
+        while (cluster.leader().isEmpty()) {
+            runWithSchedulingDelays(random, STEP);
             waited = waited.plus(STEP);
             assertThat(waited).isLessThan(Duration.ofSeconds(20));
         }
@@ -74,31 +74,32 @@ class StarvedGroupTest {
     @ValueSource(longs = {1, 2, 3, 4, 5})
     void starvedEmptyNodesBootstrapACluster(long seed) {
         Random random = new Random(seed);
-        group.network.clear();
+        cluster.network.clear();
         for (String name : List.of("a", "b", "c")) {
-            group.start(name).isDiskStalled = true;
-            group.step(name, new Input.Bootstrap(TinyGroup.configuration("a", "b", "c")));
+            cluster.start(name).isDiskStalled = true;
+            cluster.step(name, new Input.Bootstrap(ManualCluster.configuration("a", "b", "c")));
         }
-        starve(random, Duration.ofSeconds(20));
+        runWithSchedulingDelays(random, Duration.ofSeconds(20));
         assertThat(leader().state.commitIndex()).isPositive();
     }
 
-    private TinyNode leader() {
-        return group.leader().orElseThrow();
+    private ManualNode leader() {
+        return cluster.leader().orElseThrow();
     }
 
-    private void starve(Random random, Duration time) {
-        for (long end = group.now + time.toNanos(); group.now - end < 0; group.now += STEP.toNanos()) {
-            for (TinyNode node : group.nodes.values()) {
-                if (node.isUp && group.now - runsAgainAt.getOrDefault(node.id, group.now) >= 0) {
+    private void runWithSchedulingDelays(Random random, Duration time) {
+        for (long end = cluster.now + time.toNanos(); cluster.now - end < 0; cluster.now += STEP.toNanos()) {
+            for (ManualNode node : cluster.nodes.values()) {
+                if (node.isUp && cluster.now - runsAgainAt.getOrDefault(node.id, cluster.now) >= 0) {
                     run(node);
-                    runsAgainAt.put(node.id, group.now + (long) (random.nextDouble() * MAX_SCHEDULING_DELAY.toNanos()));
+                    runsAgainAt.put(
+                            node.id, cluster.now + (long) (random.nextDouble() * MAX_SCHEDULING_DELAY.toNanos()));
                 }
             }
         }
     }
 
-    private void run(TinyNode node) {
+    private void run(ManualNode node) {
         node.sync();
         for (Packet packet : deliveredTo(node)) {
             node.step(new Input.Received(packet.from(), packet.incarnation(), packet.message()));
@@ -106,9 +107,9 @@ class StarvedGroupTest {
         node.step(new Input.Tick());
     }
 
-    private List<Packet> deliveredTo(TinyNode node) {
-        while (!group.network.isEmpty()) {
-            Packet packet = group.network.removeFirst();
+    private List<Packet> deliveredTo(ManualNode node) {
+        while (!cluster.network.isEmpty()) {
+            Packet packet = cluster.network.removeFirst();
             inboxes.computeIfAbsent(packet.to(), unused -> new ArrayList<>()).add(packet);
         }
         List<Packet> delivered = inboxes.remove(node.id);

@@ -44,7 +44,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void refusesToGoBackToTheOldValueWhileTheWriteIsStillOpen() {
+    void refusesAReadOfTheOldValueAfterAReadOfTheNewValue() {
         write("x", 0, 1);
         write("y", 2, 9);
         read("y", 3, 4);

@@ -15,20 +15,20 @@ final class RegisterHistories {
     /** A history of a correct register: each operation takes effect between its call and its return. */
     static List<Operation> random(SplittableRandom random, int operations, int clients) {
         List<Operation> history = new ArrayList<>();
-        long[] free = new long[clients];
+        long[] clientIdleAt = new long[clients];
         Optional<String> value = Optional.empty();
         long now = 0;
         for (int id = 0; id < operations; id++) {
             int client = random.nextInt(clients);
-            now = Math.max(now + 1 + random.nextInt(5), free[client] + 1);
-            long call = Math.max(free[client] + 1, now - random.nextInt(20));
+            now = Math.max(now + 1 + random.nextInt(5), clientIdleAt[client] + 1);
+            long call = Math.max(clientIdleAt[client] + 1, now - random.nextInt(20));
             long returned = now + random.nextInt(20);
-            free[client] = returned;
+            clientIdleAt[client] = returned;
             Operation operation = randomOperation(random, id, "c" + client, call, returned, random.nextInt(10) == 0);
-            boolean happens = operation.isAnswered() || random.nextBoolean();
+            boolean takesEffect = operation.isAnswered() || random.nextBoolean();
             boolean matches = operation.expected().equals(value);
             history.add(withResult(operation, value, matches));
-            if (happens) {
+            if (takesEffect) {
                 value = after(operation, value, matches);
             }
         }
@@ -51,14 +51,14 @@ final class RegisterHistories {
     private static Operation randomOperation(
             SplittableRandom random, int id, String client, long call, long returned, boolean unknown) {
         Operation.Kind kind = KINDS.get(random.nextInt(KINDS.size()));
-        boolean sets = kind == Operation.Kind.WRITE || kind == Operation.Kind.CAS;
+        boolean writesValue = kind == Operation.Kind.WRITE || kind == Operation.Kind.CAS;
         return new Operation(
                 id,
                 client,
                 "n",
                 kind,
                 "k",
-                sets ? Optional.of("v" + random.nextInt(3)) : Optional.empty(),
+                writesValue ? Optional.of("v" + random.nextInt(3)) : Optional.empty(),
                 kind == Operation.Kind.CAS ? Optional.of("v" + random.nextInt(3)) : Optional.empty(),
                 call,
                 returned,

@@ -34,8 +34,8 @@ final class WingGongSearch {
         /** The return that belongs to this call; null in a return. */
         private final @Nullable Event match;
 
-        private @Nullable Event before;
-        private @Nullable Event after;
+        private @Nullable Event previous;
+        private @Nullable Event next;
 
         Event(Operation operation, int number, @Nullable Event match) {
             this.operation = operation;
@@ -79,36 +79,38 @@ final class WingGongSearch {
             true);
 
     /** A call or return with its sort key. */
-    private record End(long at, int number, boolean isReturn, Event event) {}
+    private record TimedEvent(long at, int number, boolean isReturn, Event event) {}
 
     private void link(List<Operation> operations) {
-        List<End> ends = new ArrayList<>();
+        List<TimedEvent> timedEvents = new ArrayList<>();
         for (int number = 0; number < operations.size(); number++) {
             Operation operation = operations.get(number);
             Event returned = new Event(operation, number, null);
-            ends.add(new End(operation.call(), number, false, new Event(operation, number, returned)));
+            timedEvents.add(new TimedEvent(operation.call(), number, false, new Event(operation, number, returned)));
             // An unanswered operation may take effect last or never, so its return is sorted to the end.
             long end = operation.isAnswered() ? operation.returned() : Long.MAX_VALUE;
-            ends.add(new End(end, number, true, returned));
+            timedEvents.add(new TimedEvent(end, number, true, returned));
         }
         // Calls sort before returns of the same time, because intervals are closed.
-        ends.sort(Comparator.comparingLong(End::at).thenComparing(End::isReturn).thenComparingInt(End::number));
+        timedEvents.sort(Comparator.comparingLong(TimedEvent::at)
+                .thenComparing(TimedEvent::isReturn)
+                .thenComparingInt(TimedEvent::number));
         Event last = head;
-        for (End end : ends) {
-            last.after = end.event();
-            end.event().before = last;
-            last = end.event();
+        for (TimedEvent timedEvent : timedEvents) {
+            last.next = timedEvent.event();
+            timedEvent.event().previous = last;
+            last = timedEvent.event();
         }
     }
 
     SearchResult run() {
-        Event at = head.after;
+        Event at = head.next;
         for (long step = 0; answeredDone < answered; step++) {
             if (step > maxSteps) {
                 return SearchResult.GAVE_UP;
             }
             if (at != null && at.match != null) {
-                at = tryNext(at) ? head.after : at.after;
+                at = tryNext(at) ? head.next : at.next;
             } else if (decisions.isEmpty()) {
                 return SearchResult.NO;
             } else {
@@ -144,7 +146,7 @@ final class WingGongSearch {
         answeredDone -= call.operation.isAnswered() ? 1 : 0;
         relink(returnOf(call));
         relink(call);
-        return call.after;
+        return call.next;
     }
 
     private static Event returnOf(Event call) {
@@ -155,21 +157,21 @@ final class WingGongSearch {
     }
 
     private static void unlink(Event event) {
-        if (event.before != null) {
-            event.before.after = event.after;
+        if (event.previous != null) {
+            event.previous.next = event.next;
         }
-        if (event.after != null) {
-            event.after.before = event.before;
+        if (event.next != null) {
+            event.next.previous = event.previous;
         }
     }
 
     /** The event's own links are still valid, because decisions are undone in reverse order. */
     private static void relink(Event event) {
-        if (event.before != null) {
-            event.before.after = event;
+        if (event.previous != null) {
+            event.previous.next = event;
         }
-        if (event.after != null) {
-            event.after.before = event;
+        if (event.next != null) {
+            event.next.previous = event;
         }
     }
 }

@@ -14,25 +14,25 @@ import java.util.OptionalLong;
 /** The applier of one process: its state machine, and the requests that wait for entries to be applied. */
 final class Application {
 
-    private record Proposer(long term, Request request) {}
+    private record PendingProposal(long term, Request request) {}
 
-    private record Reader(long index, Request request) {}
+    private record PendingRead(long index, Request request) {}
 
     private final World world;
-    private final Machine machine;
-    private final Map<Long, Proposer> proposers = new HashMap<>();
-    private List<Reader> readers = new ArrayList<>();
+    private final SimulatedMachine machine;
+    private final Map<Long, PendingProposal> pendingProposals = new HashMap<>();
+    private List<PendingRead> pendingReads = new ArrayList<>();
     private RegisterStore store = new RegisterStore();
     private Optional<SnapshotMeta> position = Optional.empty();
     private Optional<SnapshotMeta> positionBefore = Optional.empty();
     private Optional<Configuration> configuration = Optional.empty();
     private long configurationIndex;
-    private long scheduled;
+    private long scheduledIndex;
     private long appliesAt;
-    private OptionalLong restoring = OptionalLong.empty();
+    private OptionalLong restoringIndex = OptionalLong.empty();
     private List<Entry> queuedDuringRestore = new ArrayList<>();
 
-    Application(World world, Machine machine) {
+    Application(World world, SimulatedMachine machine) {
         this.world = world;
         this.machine = machine;
     }
@@ -53,26 +53,28 @@ final class Application {
 
     /** Suspends applying until the snapshot is restored. */
     void expectRestore(SnapshotMeta meta) {
-        restoring = OptionalLong.of(meta.index());
-        scheduled = Math.max(scheduled, meta.index());
+        restoringIndex = OptionalLong.of(meta.index());
+        scheduledIndex = Math.max(scheduledIndex, meta.index());
     }
 
     void restore(SnapshotMeta meta) {
         StoredSnapshot stored = machine.snapshot(meta.index())
                 .orElseThrow(() -> new SimulationFailure(
-                        "a snapshot is stored before it is restored", machine.id() + " needs " + meta + ", which it did not store"));
+                        "a snapshot is stored before it is restored",
+                        machine.id() + " needs " + meta + ", which it did not store"));
         if (meta.index() < index()) {
             throw new SimulationFailure(
-                    "the applied index never decreases", machine.id() + " restores " + meta + " after applying " + index());
+                    "the applied index never decreases",
+                    machine.id() + " restores " + meta + " after applying " + index());
         }
         store = RegisterStore.restore(stored.content());
         position = Optional.of(meta);
         configuration = Optional.of(meta.configuration());
         configurationIndex = meta.configurationIndex();
-        scheduled = Math.max(scheduled, meta.index());
+        scheduledIndex = Math.max(scheduledIndex, meta.index());
         world.rules().onRestore(machine, meta, store);
-        if (restoring.isPresent() && restoring.getAsLong() <= meta.index()) {
-            restoring = OptionalLong.empty();
+        if (restoringIndex.isPresent() && restoringIndex.getAsLong() <= meta.index()) {
+            restoringIndex = OptionalLong.empty();
             List<Entry> waiting = queuedDuringRestore;
             queuedDuringRestore = new ArrayList<>();
             waiting.forEach(this::apply);
@@ -81,18 +83,18 @@ final class Application {
 
     /** Applies the entries up to the given index after a simulated delay. */
     void schedule(Log log, long to) {
-        if (to <= scheduled) {
+        if (to <= scheduledIndex) {
             return;
         }
-        List<Entry> entries = log.slice(scheduled + 1, to);
-        scheduled = to;
+        List<Entry> entries = log.slice(scheduledIndex + 1, to);
+        scheduledIndex = to;
         appliesAt = Math.max(appliesAt, world.schedule().now() + machine.applyDelay());
         machine.deliverLater(appliesAt - world.schedule().now(), "applies", to, running -> {
-            if (restoring.isPresent()) {
+            if (restoringIndex.isPresent()) {
                 queuedDuringRestore.addAll(entries);
             } else {
                 entries.forEach(running.application()::apply);
-                running.applied();
+                running.reportAppliedIndex();
             }
         });
     }
@@ -109,19 +111,20 @@ final class Application {
 
     private void applyOnce(Entry entry) {
         String answer = "";
-        boolean first = false;
+        boolean isFirstApplication = false;
         if (entry.content() instanceof Entry.Command command) {
             RegisterStore.Applied applied =
                     store.apply(entry, command, world.tampering().remembersRequests());
             answer = applied.answer();
-            first = applied.first();
+            isFirstApplication = applied.first();
         } else if (entry.content() instanceof Entry.Membership membership) {
             configuration = Optional.of(membership.configuration());
             configurationIndex = entry.index();
         }
         Configuration activeConfiguration = configuration.orElseThrow(() -> new SimulationFailure(
-                "the first entry is a configuration", machine.id() + " applies " + entry + " before any configuration"));
-        world.rules().onApply(machine, index(), entry, store, answer, first);
+                "the first entry is a configuration",
+                machine.id() + " applies " + entry + " before any configuration"));
+        world.rules().onApply(machine, index(), entry, store, answer, isFirstApplication);
         positionBefore = position;
         position = Optional.of(new SnapshotMeta(
                 entry.index(), entry.term(), entry.stampMillis(), activeConfiguration, configurationIndex));
@@ -130,9 +133,10 @@ final class Application {
 
     void await(long index, long term, Request request) {
         if (index <= index()) {
-            throw new SimulationFailure("responses match their requests", "proposed at " + index + ", but that index was already applied");
+            throw new SimulationFailure(
+                    "responses match their requests", "proposed at " + index + ", but that index was already applied");
         }
-        Proposer before = proposers.put(index, new Proposer(term, request));
+        PendingProposal before = pendingProposals.put(index, new PendingProposal(term, request));
         if (before != null) {
             // The earlier proposal's entry at this index was truncated, so the proposal is refused.
             before.request().answer(new Request.Refused(Optional.empty()));
@@ -140,31 +144,32 @@ final class Application {
     }
 
     private void answerProposer(Entry entry, String answer) {
-        Proposer proposer = proposers.remove(entry.index());
-        if (proposer != null) {
-            proposer.request()
+        PendingProposal pendingProposal = pendingProposals.remove(entry.index());
+        if (pendingProposal != null) {
+            pendingProposal
+                    .request()
                     .answer(
-                            proposer.term() == entry.term()
+                            pendingProposal.term() == entry.term()
                                     ? new Request.Done(answer, Optional.empty())
                                     : new Request.Refused(Optional.empty()));
         }
     }
 
     void awaitRead(long index, Request request) {
-        readers.add(new Reader(world.tampering().readsWaitForApply() ? index : 0, request));
+        pendingReads.add(new PendingRead(world.tampering().readsWaitForApply() ? index : 0, request));
         answerReads();
     }
 
     void answerReads() {
-        List<Reader> waiting = readers;
-        readers = new ArrayList<>();
-        for (Reader reader : waiting) {
-            if (reader.index() <= index()) {
-                Request request = reader.request();
+        List<PendingRead> waiting = pendingReads;
+        pendingReads = new ArrayList<>();
+        for (PendingRead pendingRead : waiting) {
+            if (pendingRead.index() <= index()) {
+                Request request = pendingRead.request();
                 request.answer(
                         new Request.Done("", store.value(request.command().key())));
             } else {
-                readers.add(reader);
+                pendingReads.add(pendingRead);
             }
         }
     }

@@ -9,16 +9,16 @@ import java.util.List;
 /** All clients and their recorded history. */
 final class Clients {
 
-    private final List<Client> clients = new ArrayList<>();
+    private final List<SimulatedClient> clients = new ArrayList<>();
     private final List<Operation> history = new ArrayList<>();
     private final Registers registers;
     private boolean open = true;
-    private long ids;
+    private long lastOperationId;
 
     Clients(World world) {
         this.registers = new Registers(world.plan().keys());
         for (int i = 1; i <= world.plan().clients(); i++) {
-            Client client = new Client(world, this, "client" + i);
+            SimulatedClient client = new SimulatedClient(world, this, "client" + i);
             clients.add(client);
             client.scheduleNextOperation();
         }
@@ -29,7 +29,7 @@ final class Clients {
     }
 
     long nextId() {
-        return ++ids;
+        return ++lastOperationId;
     }
 
     void record(Operation operation) {
@@ -49,14 +49,14 @@ final class Clients {
     }
 
     boolean areIdle() {
-        return clients.stream().allMatch(Client::isIdle);
+        return clients.stream().allMatch(SimulatedClient::isIdle);
     }
 
     long answered() {
         return history.stream().filter(Operation::isAnswered).count();
     }
 
-    void check() {
+    void checkLinearizability() {
         Verdict verdict = new LinearizabilityChecker(2_000_000).check(history);
         SimulationFailure.check(verdict.isLinearizable(), "linearizable", verdict::toString);
     }

@@ -33,7 +33,7 @@ final class CommitRules {
     }
 
     /** The last committed index. */
-    long last() {
+    long lastCommittedIndex() {
         return committed.size();
     }
 
@@ -42,7 +42,7 @@ final class CommitRules {
         return committed.get((int) index - 1).entry();
     }
 
-    void onStep(Machine machine, RaftState before, RaftState after) {
+    void onStep(SimulatedMachine machine, RaftState before, RaftState after) {
         boolean elected =
                 after.role() == Role.LEADER && (before.role() != Role.LEADER || before.term() != after.term());
         if (elected) {
@@ -60,7 +60,7 @@ final class CommitRules {
         }
     }
 
-    private void checkLeaderCompleteness(Machine machine, RaftState leader) {
+    private void checkLeaderCompleteness(SimulatedMachine machine, RaftState leader) {
         int last = committed.size();
         while (last > 0 && committed.get(last - 1).committedInTerm() >= leader.term()) {
             last--;
@@ -70,15 +70,15 @@ final class CommitRules {
         }
     }
 
-    private static void checkContains(Machine machine, Log log, Entry entry, long term) {
-        boolean has = log.baseIndex() > entry.index() || log.matches(entry.index(), entry.term());
+    private static void checkContains(SimulatedMachine machine, Log log, Entry entry, long term) {
+        boolean containsEntry = log.baseIndex() > entry.index() || log.matches(entry.index(), entry.term());
         SimulationFailure.check(
-                has,
+                containsEntry,
                 "a leader has every committed entry",
                 () -> machine.id() + " leads in term " + term + " with a " + log + " without committed " + entry);
     }
 
-    private void checkCommit(Machine machine, RaftState before, RaftState state) {
+    private void checkCommit(SimulatedMachine machine, RaftState before, RaftState state) {
         Log log = state.log();
         boolean isNew = state.commitIndex() > committed.size();
         for (long index = Math.max(before.commitIndex() + 1, log.firstIndex()); index <= state.commitIndex(); index++) {
@@ -100,7 +100,7 @@ final class CommitRules {
         }
     }
 
-    private void checkFirstCommit(Machine machine, RaftState state, boolean wasLeader) {
+    private void checkFirstCommit(SimulatedMachine machine, RaftState state, boolean wasLeader) {
         SimulationFailure.check(
                 wasLeader,
                 "only a leader commits first",
@@ -108,7 +108,7 @@ final class CommitRules {
         Entry entry = entry(state.commitIndex());
         Configuration configuration = state.configuration().orElseThrow();
         SimulationFailure.check(
-                configuration.isMajority(member -> holds(member, entry)),
+                configuration.isMajority(member -> hasDurableEntry(member, entry)),
                 "a committed entry is durable on a majority",
                 () -> machine.id() + " commits " + entry + ", which is not on the disks of a majority of "
                         + configuration);
@@ -122,13 +122,13 @@ final class CommitRules {
         }
     }
 
-    private boolean holds(Member member, Entry entry) {
+    private boolean hasDurableEntry(Member member, Entry entry) {
         return member.incarnation().stream()
                 .flatMap(world.machine(member.id())::durable)
-                .anyMatch(disk -> holds(disk, entry));
+                .anyMatch(disk -> hasDurableEntry(disk, entry));
     }
 
-    private static boolean holds(DurableState disk, Entry entry) {
+    private static boolean hasDurableEntry(DurableState disk, Entry entry) {
         return disk.snapshotIndex() >= entry.index() || disk.log().matches(entry.index(), entry.term());
     }
 }

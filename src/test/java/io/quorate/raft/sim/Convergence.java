@@ -16,16 +16,16 @@ final class Convergence {
 
     boolean isReached() {
         Optional<RaftProcess> leader = world.machines().stream()
-                .flatMap(machine -> machine.replica().stream())
+                .flatMap(machine -> machine.process().stream())
                 .filter(RaftProcess::holdsLease)
                 .findFirst();
         return leader.isPresent()
                 && leader.get().state().configuration().stream()
                         .flatMap(configuration -> members(configuration).stream())
-                        .allMatch(node -> equal(node, leader.get()));
+                        .allMatch(node -> matchesLeader(node, leader.get()));
     }
 
-    private List<Machine> members(Configuration configuration) {
+    private List<SimulatedMachine> members(Configuration configuration) {
         return world.machines().stream()
                 .filter(machine -> configuration
                         .member(machine.id())
@@ -34,8 +34,8 @@ final class Convergence {
                 .toList();
     }
 
-    private static boolean equal(Machine machine, RaftProcess leader) {
-        return machine.replica()
+    private static boolean matchesLeader(SimulatedMachine machine, RaftProcess leader) {
+        return machine.process()
                 .filter(raftProcess -> raftProcess.application().index()
                                 == leader.state().log().lastIndex()
                         && raftProcess.application().store().hash()
@@ -47,9 +47,9 @@ final class Convergence {
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder();
-        for (Machine machine : world.machines()) {
+        for (SimulatedMachine machine : world.machines()) {
             text.append('\n').append(machine.id());
-            machine.replica()
+            machine.process()
                     .ifPresentOrElse(raftProcess -> text.append(describe(raftProcess)), () -> text.append(" down"));
         }
         return text.toString();

@@ -13,7 +13,7 @@ import java.util.Optional;
  */
 final class DiskRollbacks {
 
-    private static final long READMISSION_TIMEOUT = 30 * Plan.ELECTION_TIMEOUT.toNanos();
+    private static final long READMISSION_TIMEOUT = 30 * SimulationPlan.ELECTION_TIMEOUT.toNanos();
 
     /** Measured from the victim's start, and shorter than the victim's wait for log reports. */
     private static final long MAX_CONTACT_DELAY = 2_500 * Schedule.MILLI;
@@ -22,8 +22,8 @@ final class DiskRollbacks {
     private final Operator operator;
     private final Runnable endOtherFaults;
     private final SeededRandom random;
-    private final List<Machine.Copy> copies = new ArrayList<>();
-    private long restored;
+    private final List<SimulatedMachine.DiskCopy> copies = new ArrayList<>();
+    private long rollbackCount;
 
     DiskRollbacks(World world, Operator operator, Runnable endOtherFaults) {
         this.world = world;
@@ -32,48 +32,48 @@ final class DiskRollbacks {
         this.random = new SeededRandom(world.plan().seed(), "copies");
     }
 
-    long restored() {
-        return restored;
+    long rollbackCount() {
+        return rollbackCount;
     }
 
-    void copyLater() {
-        world.schedule().in(random.exponential(200 * Schedule.MILLI), "chaos", "copies", () -> {
-            Machine machine = random.pick(List.copyOf(world.machines()));
+    void scheduleNextCopy() {
+        world.schedule().after(random.exponential(200 * Schedule.MILLI), "chaos", "copies", () -> {
+            SimulatedMachine machine = random.pick(List.copyOf(world.machines()));
             if (machine.disk().durable().log().lastIndex() > 1) {
                 copies.add(machine.copy());
             }
-            copyLater();
+            scheduleNextCopy();
         });
     }
 
-    void restore(Machine victim, List<Machine> lagging) {
-        List<Machine.Copy> own = copies.stream()
+    void restore(SimulatedMachine victim, List<SimulatedMachine> lagging) {
+        List<SimulatedMachine.DiskCopy> victimCopies = copies.stream()
                 .filter(copy -> copy.incarnation().equals(victim.incarnation()))
                 .toList();
-        boolean affordable =
-                settledConfiguration().filter(c -> c.isVoter(victim.id())).isPresent();
-        if (own.isEmpty() || !affordable || world.isHealed() || world.areFaultsSuspended()) {
+        boolean isVoterOfStableCluster =
+                stableConfiguration().filter(c -> c.isVoter(victim.id())).isPresent();
+        if (victimCopies.isEmpty() || !isVoterOfStableCluster || world.isHealed() || world.areFaultsSuspended()) {
             return;
         }
-        restored++;
+        rollbackCount++;
         world.setFaultsSuspended(true);
         endOtherFaults.run();
         world.network().heal();
-        victim.rollBack(random.pick(own));
+        victim.rollBack(random.pick(victimCopies));
         long downtime = random.between(0, 3 * Schedule.SECOND);
-        double restarts = random.pick(List.of(0.0, 0.5, 1.0));
-        for (Machine other : world.machines()) {
-            if (other != victim && !lagging.contains(other) && random.chance(restarts)) {
+        double restartProbability = random.pick(List.of(0.0, 0.5, 1.0));
+        for (SimulatedMachine other : world.machines()) {
+            if (other != victim && !lagging.contains(other) && random.chance(restartProbability)) {
                 other.crash();
                 world.schedule()
-                        .in(
+                        .after(
                                 downtime + random.between(0, MAX_CONTACT_DELAY),
                                 other.id().text(),
                                 "restarts",
                                 other::startIfDown);
             }
         }
-        world.schedule().in(downtime, victim.id().text(), "starts from a copy", () -> {
+        world.schedule().after(downtime, victim.id().text(), "starts from a copy", () -> {
             victim.startIfDown();
             connectLate(victim.id(), random.pick(List.copyOf(world.machines())).id());
             awaitReadmission(victim, world.schedule().now());
@@ -82,18 +82,18 @@ final class DiskRollbacks {
 
     private void connectLate(NodeId victim, NodeId other) {
         world.network().cut(other, victim);
-        world.schedule().in(random.between(0, MAX_CONTACT_DELAY), "chaos", "connects", () -> {
+        world.schedule().after(random.between(0, MAX_CONTACT_DELAY), "chaos", "connects", () -> {
             world.network().uncut(other, victim);
             world.network().heal();
         });
     }
 
-    private void awaitReadmission(Machine victim, long since) {
-        world.schedule().in(3 * Schedule.SECOND, "chaos", "awaits readmission", () -> {
-            boolean ready = victim.replica()
+    private void awaitReadmission(SimulatedMachine victim, long since) {
+        world.schedule().after(3 * Schedule.SECOND, "chaos", "awaits readmission", () -> {
+            boolean ready = victim.process()
                     .filter(raftProcess -> raftProcess.state().whyNotReady().isEmpty())
                     .isPresent();
-            if (ready && settledConfiguration().isPresent()) {
+            if (ready && stableConfiguration().isPresent()) {
                 world.setFaultsSuspended(false);
                 return;
             }
@@ -106,10 +106,10 @@ final class DiskRollbacks {
     }
 
     /** The leader's configuration, if it is committed and every member votes with its present disk. */
-    private Optional<Configuration> settledConfiguration() {
+    private Optional<Configuration> stableConfiguration() {
         return world.machines().stream()
-                .filter(Machine::isRunning)
-                .flatMap(machine -> machine.replica().stream())
+                .filter(SimulatedMachine::isRunning)
+                .flatMap(machine -> machine.process().stream())
                 .filter(RaftProcess::holdsLease)
                 .map(RaftProcess::state)
                 .filter(state -> state.configurationIndex() <= state.commitIndex())

@@ -17,7 +17,7 @@ import java.util.Optional;
  */
 final class DurabilityRules {
 
-    void onStart(Machine machine, RaftState state) {
+    void onStart(SimulatedMachine machine, RaftState state) {
         DurableState durable = machine.disk().durable();
         SimulationFailure.check(
                 state.term() == durable.term() && state.votedFor().equals(durable.votedFor()),
@@ -31,7 +31,7 @@ final class DurabilityRules {
                 () -> machine.id() + " starts with a log that differs from the log on its disk");
     }
 
-    void onSync(Machine machine, DurableState before, DurableState after) {
+    void onSync(SimulatedMachine machine, DurableState before, DurableState after) {
         SimulationFailure.check(
                 after.term() >= before.term(),
                 "the term never decreases",
@@ -42,7 +42,7 @@ final class DurabilityRules {
                 () -> machine.id() + " had a snapshot of " + before.snapshotIndex() + ", now " + after.snapshotIndex());
     }
 
-    void onSend(Machine machine, Output.Outbound outbound) {
+    void onSend(SimulatedMachine machine, Output.Outbound outbound) {
         Message message = outbound.message();
         if (message instanceof VoteResponse vote && vote.granted() && !vote.preVote()) {
             requireVote(machine, vote.term(), outbound.to(), message);
@@ -55,20 +55,24 @@ final class DurabilityRules {
         }
     }
 
-    private static void requireVote(Machine machine, long term, NodeId candidate, Message message) {
+    private static void requireVote(SimulatedMachine machine, long term, NodeId candidate, Message message) {
         DurableState durable = machine.disk().durable();
-        boolean later = durable.term() > term;
-        boolean same = durable.term() == term && durable.votedFor().equals(Optional.of(candidate));
-        require(later || same, machine, message, durable);
+        boolean isLaterTermDurable = durable.term() > term;
+        boolean isVoteDurable = durable.term() == term && durable.votedFor().equals(Optional.of(candidate));
+        require(isLaterTermDurable || isVoteDurable, machine, message, durable);
     }
 
-    private static void requireEntries(Machine machine, long term, long index, Message message) {
+    private static void requireEntries(SimulatedMachine machine, long term, long index, Message message) {
         DurableState durable = machine.disk().durable();
-        boolean later = durable.term() > term;
-        require(later || (durable.term() == term && durable.log().lastIndex() >= index), machine, message, durable);
+        boolean isLaterTermDurable = durable.term() > term;
+        require(
+                isLaterTermDurable || (durable.term() == term && durable.log().lastIndex() >= index),
+                machine,
+                message,
+                durable);
     }
 
-    private static void require(boolean holds, Machine machine, Message message, DurableState durable) {
+    private static void require(boolean holds, SimulatedMachine machine, Message message, DurableState durable) {
         SimulationFailure.check(
                 holds,
                 "votes and acknowledgements are durable before they are sent",

@@ -22,7 +22,7 @@ final class ElectionRules {
     private final Map<Long, NodeId> leaders = new HashMap<>();
     private final Map<Voter, NodeId> votes = new HashMap<>();
 
-    void onStep(Machine machine, RaftState before, RaftState after) {
+    void onStep(SimulatedMachine machine, RaftState before, RaftState after) {
         SimulationFailure.check(
                 after.term() >= before.term(),
                 "the term never decreases",
@@ -35,7 +35,7 @@ final class ElectionRules {
         }
     }
 
-    private void recordLeader(Machine machine, long term) {
+    private void recordLeader(SimulatedMachine machine, long term) {
         NodeId other = leaders.putIfAbsent(term, machine.id());
         SimulationFailure.check(
                 other == null || other.equals(machine.id()),
@@ -44,7 +44,7 @@ final class ElectionRules {
     }
 
     /** Only votes from the configuration's voters count, and only with the incarnations that it names. */
-    private void checkMajority(Machine machine, RaftState leader) {
+    private void checkMajority(SimulatedMachine machine, RaftState leader) {
         Configuration configuration = leader.configuration().orElseThrow();
         SimulationFailure.check(
                 configuration.isMajority(member -> member.incarnation()
@@ -56,7 +56,7 @@ final class ElectionRules {
                         + configuration);
     }
 
-    void onSend(Machine machine, Output.Outbound outbound) {
+    void onSend(SimulatedMachine machine, Output.Outbound outbound) {
         if (outbound.message() instanceof VoteResponse vote && vote.granted() && !vote.preVote()) {
             recordVote(machine, vote.term(), outbound.to());
         } else if (outbound.message() instanceof VoteRequest request && !request.preVote()) {
@@ -66,7 +66,7 @@ final class ElectionRules {
         }
     }
 
-    private void recordVote(Machine machine, long term, NodeId candidate) {
+    private void recordVote(SimulatedMachine machine, long term, NodeId candidate) {
         NodeId other = votes.putIfAbsent(new Voter(machine.id(), machine.incarnation(), term), candidate);
         SimulationFailure.check(
                 other == null || other.equals(candidate),

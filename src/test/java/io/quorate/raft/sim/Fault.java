@@ -24,13 +24,13 @@ enum Fault {
     HINTS("the transport reports nodes as unreachable, even if they are reachable"),
     ROLLBACK("a node comes back with an older copy of its disk; nodes exchange log reports");
 
-    private final String meaning;
+    private final String description;
 
-    Fault(String meaning) {
-        this.meaning = meaning;
+    Fault(String description) {
+        this.description = description;
     }
 
-    String meaning() {
-        return meaning;
+    String description() {
+        return description;
     }
 }

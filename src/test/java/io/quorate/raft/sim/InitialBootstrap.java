@@ -28,28 +28,30 @@ final class InitialBootstrap {
     }
 
     void begin() {
-        world.machines().forEach(Machine::start);
-        List<Machine> voters =
+        world.machines().forEach(SimulatedMachine::start);
+        List<SimulatedMachine> voters =
                 world.machines().stream().limit(world.plan().voters()).toList();
-        RaftClusterId group = new RaftClusterId(new UUID(random.nextLong(), random.nextLong()));
-        List<Machine> founders = new ArrayList<>(voters);
-        random.shuffle(founders);
-        for (Machine founder : founders.subList(0, 1 + random.below(founders.size()))) {
-            Configuration configuration = configuration(group, voters, founder);
+        RaftClusterId clusterId = new RaftClusterId(new UUID(random.nextLong(), random.nextLong()));
+        List<SimulatedMachine> bootstrapCandidates = new ArrayList<>(voters);
+        random.shuffle(bootstrapCandidates);
+        for (SimulatedMachine bootstrapNode :
+                bootstrapCandidates.subList(0, 1 + random.below(bootstrapCandidates.size()))) {
+            Configuration configuration = configuration(clusterId, voters, bootstrapNode);
             world.schedule()
-                    .in(
+                    .after(
                             random.between(0, Schedule.SECOND),
-                            founder.id().text(),
+                            bootstrapNode.id().text(),
                             "bootstraps",
                             configuration,
-                            () -> founder.allowBootstrap(configuration));
+                            () -> bootstrapNode.allowBootstrap(configuration));
         }
     }
 
-    private Configuration configuration(RaftClusterId group, List<Machine> voters, Machine founder) {
+    private Configuration configuration(
+            RaftClusterId clusterId, List<SimulatedMachine> voters, SimulatedMachine bootstrapNode) {
         List<NodeId> others = new ArrayList<>(voters.stream()
-                .map(Machine::id)
-                .filter(id -> !id.equals(founder.id()))
+                .map(SimulatedMachine::id)
+                .filter(id -> !id.equals(bootstrapNode.id()))
                 .toList());
         random.shuffle(others);
         Set<NodeId> unbound = others.stream().limit(world.plan().unbound()).collect(Collectors.toSet());
@@ -61,6 +63,6 @@ final class InitialBootstrap {
                         0,
                         new TreeMap<>()))
                 .toList();
-        return new Configuration(group, members);
+        return new Configuration(clusterId, members);
     }
 }

@@ -26,11 +26,11 @@ final class LeaseRules {
         this.world = world;
     }
 
-    void onStart(Machine machine) {
+    void onStart(SimulatedMachine machine) {
         lastLeaderContact.put(machine.id(), machine.clock().nanos());
     }
 
-    void onStep(Machine machine, RaftState before, RaftState after, Input input, Output output) {
+    void onStep(SimulatedMachine machine, RaftState before, RaftState after, Input input, Output output) {
         if (!(input instanceof Input.Received received)) {
             return;
         }
@@ -49,22 +49,23 @@ final class LeaseRules {
         return isFromLeader && received.message().term() == after.term();
     }
 
-    private void checkVote(Machine machine, Output.Outbound outbound) {
+    private void checkVote(SimulatedMachine machine, Output.Outbound outbound) {
         if (outbound.message() instanceof VoteResponse vote && vote.granted()) {
-            long silence = machine.clock().nanos() - lastLeaderContact.getOrDefault(machine.id(), 0L);
+            long nanosSinceLeaderContact = machine.clock().nanos() - lastLeaderContact.getOrDefault(machine.id(), 0L);
             SimulationFailure.check(
-                    silence >= Plan.ELECTION_TIMEOUT.toNanos(),
+                    nanosSinceLeaderContact >= SimulationPlan.ELECTION_TIMEOUT.toNanos(),
                     "no vote soon after leader contact or a restart",
-                    () -> machine.id() + " answers " + vote + " to " + outbound.to() + " " + silence / Schedule.MILLI
+                    () -> machine.id() + " answers " + vote + " to " + outbound.to() + " "
+                            + nanosSinceLeaderContact / Schedule.MILLI
                             + " ms after its last leader contact or its start");
         }
     }
 
     void afterEvent() {
         NodeId holder = null;
-        for (Machine machine : world.machines()) {
+        for (SimulatedMachine machine : world.machines()) {
             if (machine.isRunning()
-                    && machine.replica().filter(RaftProcess::holdsLease).isPresent()) {
+                    && machine.process().filter(RaftProcess::holdsLease).isPresent()) {
                 NodeId other = holder;
                 SimulationFailure.check(
                         other == null,

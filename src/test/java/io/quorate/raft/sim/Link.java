@@ -12,7 +12,7 @@ final class Link {
     private final Deque<Runnable> held = new ArrayDeque<>();
     private int cuts;
     private int slowdowns;
-    private boolean closed;
+    private boolean isDisconnected;
     private long lastArrival;
 
     boolean isCut() {
@@ -21,7 +21,7 @@ final class Link {
 
     /** Whether messages are being held because the connection has not been reestablished since a cut. */
     boolean isHolding() {
-        return closed;
+        return isDisconnected;
     }
 
     boolean isSlow() {
@@ -46,7 +46,7 @@ final class Link {
     }
 
     void hold(Runnable delivery) {
-        closed = true;
+        isDisconnected = true;
         if (held.size() < HELD_LIMIT) {
             held.add(delivery);
         }
@@ -56,7 +56,7 @@ final class Link {
     Deque<Runnable> release() {
         Deque<Runnable> all = new ArrayDeque<>(held);
         held.clear();
-        closed = false;
+        isDisconnected = false;
         return all;
     }
 

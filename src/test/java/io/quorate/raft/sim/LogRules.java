@@ -16,11 +16,11 @@ final class LogRules {
     private record IndexAndTerm(long index, long term) {}
 
     /** @param previousTerm the term of the preceding entry; -1 if that entry is compacted */
-    private record Seen(Entry entry, long previousTerm) {}
+    private record ObservedEntry(Entry entry, long previousTerm) {}
 
-    private final Map<IndexAndTerm, Seen> entries = new HashMap<>();
+    private final Map<IndexAndTerm, ObservedEntry> entries = new HashMap<>();
 
-    void onStep(Machine machine, RaftState before, RaftState after, Output output) {
+    void onStep(SimulatedMachine machine, RaftState before, RaftState after, Output output) {
         for (Write write : output.writes()) {
             if (write instanceof Write.Splice splice) {
                 checkSplice(machine, before, after, splice);
@@ -31,7 +31,7 @@ final class LogRules {
         }
     }
 
-    private void checkSplice(Machine machine, RaftState before, RaftState after, Write.Splice splice) {
+    private void checkSplice(SimulatedMachine machine, RaftState before, RaftState after, Write.Splice splice) {
         if (before.role() == Role.LEADER && after.role() == Role.LEADER && before.term() == after.term()) {
             SimulationFailure.check(
                     splice.from() > before.log().lastIndex(),
@@ -58,7 +58,7 @@ final class LogRules {
     }
 
     /** A node may truncate its log only at a conflicting entry (§5.3). */
-    private static void checkMatchingEntriesKept(Machine machine, RaftState before, Write.Splice splice) {
+    private static void checkMatchingEntriesKept(SimulatedMachine machine, RaftState before, Write.Splice splice) {
         Entry first = splice.entries().get(0);
         OptionalLong replaced = before.log().termAt(first.index());
         SimulationFailure.check(
@@ -67,9 +67,9 @@ final class LogRules {
                 () -> machine.id() + " truncates its log at " + first.index() + ", although its entry there matches");
     }
 
-    private void checkLogMatching(Machine machine, Entry entry, long previousTerm) {
-        Seen now = new Seen(entry, previousTerm);
-        Seen known = entries.putIfAbsent(new IndexAndTerm(entry.index(), entry.term()), now);
+    private void checkLogMatching(SimulatedMachine machine, Entry entry, long previousTerm) {
+        ObservedEntry observed = new ObservedEntry(entry, previousTerm);
+        ObservedEntry known = entries.putIfAbsent(new IndexAndTerm(entry.index(), entry.term()), observed);
         if (known == null) {
             return;
         }
@@ -81,7 +81,7 @@ final class LogRules {
                         + "; elsewhere it is " + known);
     }
 
-    private static void checkMatchesDisk(Machine machine, RaftState state) {
+    private static void checkMatchesDisk(SimulatedMachine machine, RaftState state) {
         DurableState durable = machine.disk().durable();
         boolean same = durable.term() == state.term()
                 && durable.votedFor().equals(state.votedFor())

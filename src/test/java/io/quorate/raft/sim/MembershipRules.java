@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 /** Checks that membership changes by one voter at a time, so that any two active majorities overlap (thesis §4.1). */
 final class MembershipRules {
 
-    void onStep(Machine machine, RaftState before, RaftState after, Output output) {
+    void onStep(SimulatedMachine machine, RaftState before, RaftState after, Output output) {
         for (Write write : output.writes()) {
             if (write instanceof Write.Splice splice) {
                 checkSplice(machine, before, after, splice);
@@ -23,7 +23,7 @@ final class MembershipRules {
         }
     }
 
-    private static void checkSplice(Machine machine, RaftState before, RaftState after, Write.Splice splice) {
+    private static void checkSplice(SimulatedMachine machine, RaftState before, RaftState after, Write.Splice splice) {
         for (Entry entry : splice.entries()) {
             if (entry.content() instanceof Entry.Membership membership) {
                 SimulationFailure.check(
@@ -46,7 +46,7 @@ final class MembershipRules {
         }
     }
 
-    private static void checkNewChange(Machine machine, RaftState before, Configuration next) {
+    private static void checkNewChange(SimulatedMachine machine, RaftState before, Configuration next) {
         SimulationFailure.check(
                 before.configurationIndex() <= before.commitIndex(),
                 "one change at a time",
@@ -57,13 +57,13 @@ final class MembershipRules {
                 "no change before an entry of the leader's term is committed",
                 () -> machine.id() + " changes the membership in term " + before.term()
                         + " before it has committed an entry of that term");
-        Set<NodeId> changed = new HashSet<>(voters(activeConfiguration(before)));
-        Set<NodeId> kept = new HashSet<>(voters(next));
-        Set<NodeId> old = voters(activeConfiguration(before));
-        changed.removeAll(kept);
-        kept.removeAll(old);
+        Set<NodeId> removedVoters = new HashSet<>(voters(activeConfiguration(before)));
+        Set<NodeId> addedVoters = new HashSet<>(voters(next));
+        Set<NodeId> oldVoters = voters(activeConfiguration(before));
+        removedVoters.removeAll(addedVoters);
+        addedVoters.removeAll(oldVoters);
         SimulationFailure.check(
-                changed.size() + kept.size() <= 1,
+                removedVoters.size() + addedVoters.size() <= 1,
                 "majorities overlap",
                 () -> machine.id() + " goes from " + activeConfiguration(before) + " to " + next + " in one step");
     }

@@ -12,12 +12,12 @@ final class Network {
     private record Direction(NodeId from, NodeId to) {}
 
     private final Schedule schedule;
-    private final Plan plan;
+    private final SimulationPlan plan;
     private final SeededRandom random;
     private final Map<Direction, Link> links = new HashMap<>();
     private boolean healed;
 
-    Network(Schedule schedule, Plan plan) {
+    Network(Schedule schedule, SimulationPlan plan) {
         this.schedule = schedule;
         this.plan = plan;
         this.random = new SeededRandom(plan.seed(), "network");
@@ -29,8 +29,8 @@ final class Network {
 
     void send(NodeId from, NodeId to, Object message, Runnable delivery) {
         Link link = link(from, to);
-        boolean connection = plan.has(Fault.LATE_BULK);
-        if (connection && (link.isCut() || link.isHolding())) {
+        boolean usesOrderedConnections = plan.has(Fault.LATE_BULK);
+        if (usesOrderedConnections && (link.isCut() || link.isHolding())) {
             link.hold(() -> arriveIn(random.between(0, Schedule.MILLI), from, to, message, delivery, link));
             return;
         }
@@ -38,7 +38,7 @@ final class Network {
             return;
         }
         arriveIn(delay(link), from, to, message, delivery, link);
-        if (!healed && plan.has(Fault.DUPLICATION) && !connection && random.chance(0.05)) {
+        if (!healed && plan.has(Fault.DUPLICATION) && !usesOrderedConnections && random.chance(0.05)) {
             arriveIn(delay(link) * 3, from, to, message, delivery, link);
         }
     }
@@ -57,7 +57,7 @@ final class Network {
 
     private void arriveIn(long delay, NodeId from, NodeId to, Object message, Runnable delivery, Link link) {
         long wait = plan.has(Fault.LATE_BULK) ? link.inOrder(schedule.now() + delay) - schedule.now() : delay;
-        schedule.in(wait, from + ">" + to, "arrives", message, delivery);
+        schedule.after(wait, from + ">" + to, "arrives", message, delivery);
     }
 
     void cut(NodeId from, NodeId to) {
@@ -71,7 +71,7 @@ final class Network {
             long backOff = random.chance(0.1)
                     ? random.between(0, 60 * Schedule.SECOND)
                     : random.between(0, 2 * Schedule.SECOND);
-            schedule.in(backOff, from + ">" + to, "reconnects", () -> reconnect(link));
+            schedule.after(backOff, from + ">" + to, "reconnects", () -> reconnect(link));
         }
     }
 

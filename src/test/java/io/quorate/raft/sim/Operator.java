@@ -25,7 +25,7 @@ final class Operator {
     private final World world;
     private final SeededRandom random;
     private long requestedAt = Long.MIN_VALUE / 2;
-    private long done;
+    private long completedChanges;
 
     Operator(World world) {
         this.world = world;
@@ -33,21 +33,21 @@ final class Operator {
     }
 
     /** The number of completed changes. */
-    long done() {
-        return done;
+    long completedChanges() {
+        return completedChanges;
     }
 
-    void actLater() {
-        world.schedule().in(random.exponential(700 * Schedule.MILLI), "operator", "checks the membership", () -> {
+    void scheduleNextAction() {
+        world.schedule().after(random.exponential(700 * Schedule.MILLI), "operator", "checks the membership", () -> {
             act();
-            actLater();
+            scheduleNextAction();
         });
     }
 
-    void answered(Output.ChangeAnswer answer) {
+    void onChangeAnswer(Output.ChangeAnswer answer) {
         requestedAt = Long.MIN_VALUE / 2;
         if (answer instanceof Output.ChangeAnswer.Done) {
-            done++;
+            completedChanges++;
         }
     }
 
@@ -56,8 +56,8 @@ final class Operator {
             return;
         }
         List<RaftProcess> leaders = world.machines().stream()
-                .filter(Machine::isRunning)
-                .flatMap(machine -> machine.replica().stream())
+                .filter(SimulatedMachine::isRunning)
+                .flatMap(machine -> machine.process().stream())
                 .filter(RaftProcess::isLeader)
                 .toList();
         if (!leaders.isEmpty()) {
@@ -90,7 +90,7 @@ final class Operator {
     private List<MembershipChange> repairs(Configuration configuration) {
         List<MembershipChange> choices = new ArrayList<>();
         for (Member member : configuration.members()) {
-            Machine machine = world.machine(member.id());
+            SimulatedMachine machine = world.machine(member.id());
             if (member.incarnation().isEmpty() && machine.isUp()) {
                 choices.add(new MembershipChange.Bind(member.id(), machine.incarnation()));
             } else if (!member.is(member.id(), machine.incarnation())) {
@@ -104,7 +104,7 @@ final class Operator {
 
     private List<MembershipChange> optionalChanges(Configuration configuration) {
         List<MembershipChange> choices = new ArrayList<>();
-        for (Machine machine : world.machines()) {
+        for (SimulatedMachine machine : world.machines()) {
             NodeId id = machine.id();
             Optional<Member> member = configuration.member(id);
             if (member.isEmpty() && machine.isUp()) {
@@ -122,25 +122,26 @@ final class Operator {
 
     /** Whether all nodes are running, agree on the configuration, and have no change pending. */
     boolean canTolerateDiskLoss() {
-        Optional<Configuration> known = Optional.empty();
-        for (Machine machine : world.machines()) {
-            if (!machine.isRunning() || machine.replica().isEmpty()) {
+        Optional<Configuration> agreedConfiguration = Optional.empty();
+        for (SimulatedMachine machine : world.machines()) {
+            if (!machine.isRunning() || machine.process().isEmpty()) {
                 return false;
             }
-            RaftState state = machine.replica().get().state();
+            RaftState state = machine.process().get().state();
             boolean isMember = state.configuration()
                     .flatMap(configuration -> configuration.member(machine.id()))
                     .isPresent();
-            if (known.isEmpty() && isMember) {
-                known = state.configuration();
+            if (agreedConfiguration.isEmpty() && isMember) {
+                agreedConfiguration = state.configuration();
             }
-            boolean changing = state.configurationIndex() > state.commitIndex();
-            boolean founded = state.configurationIndex() > 0;
-            if (changing || (isMember && (!founded || !known.equals(state.configuration())))) {
+            boolean hasUncommittedChange = state.configurationIndex() > state.commitIndex();
+            boolean isBootstrapped = state.configurationIndex() > 0;
+            if (hasUncommittedChange
+                    || (isMember && (!isBootstrapped || !agreedConfiguration.equals(state.configuration())))) {
                 return false;
             }
         }
-        return known.filter(this::isSettled).isPresent();
+        return agreedConfiguration.filter(this::isSettled).isPresent();
     }
 
     private boolean isSettled(Configuration configuration) {

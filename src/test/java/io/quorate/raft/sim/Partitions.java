@@ -19,8 +19,8 @@ final class Partitions {
 
     /** Creates a partition of a random shape. */
     Runnable split() {
-        List<NodeId> nodes =
-                new ArrayList<>(world.machines().stream().map(Machine::id).toList());
+        List<NodeId> nodes = new ArrayList<>(
+                world.machines().stream().map(SimulatedMachine::id).toList());
         random.shuffle(nodes);
         return switch (random.below(5)) {
             case 0 -> partition(nodes, 1);
@@ -34,14 +34,14 @@ final class Partitions {
     /** Drops the node's inbound or outbound messages, for all peers or for one. */
     Runnable oneWay(NodeId node) {
         boolean dropsInbound = random.chance(0.5);
-        boolean all = random.chance(0.5);
+        boolean affectsAllPeers = random.chance(0.5);
         List<Cut> cuts = new ArrayList<>();
         List<NodeId> others = new ArrayList<>(world.machines().stream()
-                .map(Machine::id)
+                .map(SimulatedMachine::id)
                 .filter(id -> !id.equals(node))
                 .toList());
         random.shuffle(others);
-        for (NodeId other : all ? others : others.subList(0, 1)) {
+        for (NodeId other : affectsAllPeers ? others : others.subList(0, 1)) {
             cuts.add(dropsInbound ? new Cut(other, node) : new Cut(node, other));
         }
         return apply(cuts);
@@ -50,7 +50,7 @@ final class Partitions {
     Runnable isolate(NodeId node) {
         List<Cut> cuts = new ArrayList<>();
         world.machines().stream()
-                .map(Machine::id)
+                .map(SimulatedMachine::id)
                 .filter(id -> !id.equals(node))
                 .forEach(other -> cutBoth(cuts, node, other));
         return apply(cuts);
@@ -86,12 +86,12 @@ final class Partitions {
 
     private Runnable isolateLeader(List<NodeId> nodes) {
         List<NodeId> leadersFirst = new ArrayList<>(nodes);
-        leadersFirst.sort(java.util.Comparator.comparing(this::isNoLeader));
+        leadersFirst.sort(java.util.Comparator.comparing(this::isNotLeader));
         return partition(leadersFirst, 1);
     }
 
-    private boolean isNoLeader(NodeId node) {
-        return world.machine(node).replica().filter(RaftProcess::isLeader).isEmpty();
+    private boolean isNotLeader(NodeId node) {
+        return world.machine(node).process().filter(RaftProcess::isLeader).isEmpty();
     }
 
     private static void cutBoth(List<Cut> cuts, NodeId one, NodeId other) {

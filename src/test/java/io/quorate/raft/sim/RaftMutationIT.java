@@ -27,28 +27,28 @@ class RaftMutationIT {
     /** One row of the table in the documentation. */
     private record Detection(Mutant mutant, int seeds, String invariant) {
         String row() {
-            String where = mutant instanceof Mutant.Core core ? "`" + core.file() + "`" : "shell";
-            return "| " + mutant.bug() + " | " + where + " | " + seeds + " | " + invariant + " |";
+            String location = mutant instanceof Mutant.Core core ? "`" + core.file() + "`" : "shell";
+            return "| " + mutant.bug() + " | " + location + " | " + seeds + " | " + invariant + " |";
         }
     }
 
     @Test
     @Tag("long")
     void findsEveryDeliberateBug() throws IOException {
-        List<Detection> detection = new ArrayList<>();
+        List<Detection> detections = new ArrayList<>();
         List<String> missed = new ArrayList<>();
         for (Mutant mutant : Mutants.all()) {
             Detection result = search(mutant);
             if (result.invariant().isEmpty()) {
                 missed.add(mutant.bug());
             } else {
-                detection.add(result);
+                detections.add(result);
             }
         }
-        String table = table(detection);
+        String table = table(detections);
         System.out.println("Raft mutants:\n" + table);
         assertThat(missed).as("bugs that %d seeds did not find", SEEDS).isEmpty();
-        assertThat(detection).hasSizeGreaterThanOrEqualTo(20);
+        assertThat(detections).hasSizeGreaterThanOrEqualTo(20);
         if (Boolean.getBoolean("simulation.writeTable")) {
             Files.writeString(PAGE, replaced(Files.readString(PAGE), table));
         }
@@ -86,9 +86,9 @@ class RaftMutationIT {
         return MutatedCode.load(List.of(((Mutant.Core) mutant).patch()), "io.quorate.raft.", MutantTrial.class);
     }
 
-    private static String table(List<Detection> detection) {
+    private static String table(List<Detection> detections) {
         StringBuilder table = new StringBuilder("| Bug | In | Seeds | Broken promise |\n| --- | --- | --- | --- |\n");
-        detection.forEach(result -> table.append(result.row()).append('\n'));
+        detections.forEach(result -> table.append(result.row()).append('\n'));
         return table.toString();
     }
 

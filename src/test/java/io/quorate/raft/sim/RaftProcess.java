@@ -29,23 +29,23 @@ final class RaftProcess {
     private static final long TICK = 20 * Schedule.MILLI;
 
     /** Output that waits for a disk sync. */
-    private record Held(long token, List<Output.Outbound> messages, Optional<SnapshotMeta> restore) {}
+    private record UnsyncedOutput(long token, List<Output.Outbound> messages, Optional<SnapshotMeta> restore) {}
 
     private final World world;
-    private final Machine machine;
+    private final SimulatedMachine machine;
     private RaftCore core;
     private final Application application;
     private final SnapshotTraffic snapshotTransfers;
-    private final Deque<Held> held = new ArrayDeque<>();
-    private final Map<Long, Request> proposing = new HashMap<>();
-    private final Map<Long, Request> reading = new HashMap<>();
-    private final Map<Long, Operator> changing = new HashMap<>();
+    private final Deque<UnsyncedOutput> unsyncedOutputs = new ArrayDeque<>();
+    private final Map<Long, Request> pendingProposals = new HashMap<>();
+    private final Map<Long, Request> pendingReads = new HashMap<>();
+    private final Map<Long, Operator> pendingChanges = new HashMap<>();
     private RaftState state;
     private long persistedToken;
     private long lastToken;
-    private long numbers;
+    private long lastRequestNumber;
 
-    RaftProcess(World world, Machine machine, DurableState durable, long seed) {
+    RaftProcess(World world, SimulatedMachine machine, DurableState durable, long seed) {
         this.world = world;
         this.machine = machine;
         this.core = new RaftCore(world.plan().settings(), machine.id(), machine.incarnation());
@@ -70,14 +70,14 @@ final class RaftProcess {
 
     /** Whether this node would claim leadership now. */
     boolean holdsLease() {
-        return world.tampering().leads(this, machine.clock().nanos());
+        return world.tampering().claimsLeadership(this, machine.clock().nanos());
     }
 
-    void tickLater() {
+    void scheduleNextTick() {
         machine.deliverLater(TICK, "tick", running -> {
             running.step(new Input.Tick());
             running.snapshotTransfers.send();
-            running.tickLater();
+            running.scheduleNextTick();
         });
     }
 
@@ -87,36 +87,37 @@ final class RaftProcess {
     }
 
     private void sendLogReports() {
-        world.machines().stream().filter(other -> other != machine).forEach(other -> report(other, true));
-        boolean settled = state.leader().isPresent() && !state.isRejoining();
-        machine.deliverLater((settled ? 5_000 : 250) * Schedule.MILLI, "sends log reports", RaftProcess::sendLogReports);
+        world.machines().stream().filter(other -> other != machine).forEach(other -> sendLogReport(other, true));
+        boolean hasRejoined = state.leader().isPresent() && !state.isRejoining();
+        machine.deliverLater(
+                (hasRejoined ? 5_000 : 250) * Schedule.MILLI, "sends log reports", RaftProcess::sendLogReports);
     }
 
     /** A connection ends when the receiving process exits, so a report never reaches a later process. */
-    private void report(Machine to, boolean wantsAnswer) {
+    private void sendLogReport(SimulatedMachine to, boolean wantsAnswer) {
         LogReport report = state.report();
-        Optional<RaftProcess> addressee = to.replica();
+        Optional<RaftProcess> recipient = to.process();
         world.network()
                 .send(
                         machine.id(),
                         to.id(),
                         report,
                         () -> to.deliver("receives a log report", report, running -> {
-                            if (addressee.equals(Optional.of(running))) {
+                            if (recipient.equals(Optional.of(running))) {
                                 running.onReport(machine, report, wantsAnswer);
                             }
                         }));
     }
 
-    private void onReport(Machine from, LogReport report, boolean wantsAnswer) {
+    private void onReport(SimulatedMachine from, LogReport report, boolean wantsAnswer) {
         if (state.isRolledBack(report)) {
-            machine.renew();
+            machine.takeNewIncarnation();
             core = new RaftCore(world.plan().settings(), machine.id(), machine.incarnation());
             step(new Input.Renewed());
         }
         step(new Input.Reported(from.id(), report));
         if (wantsAnswer) {
-            report(from, false);
+            sendLogReport(from, false);
         }
     }
 
@@ -133,21 +134,21 @@ final class RaftProcess {
         }
     }
 
-    void persisted(long token) {
+    void onPersisted(long token) {
         persistedToken = Math.max(persistedToken, token);
         releaseHeld();
         step(new Input.Persisted(token));
     }
 
     void request(Request request) {
-        long number = ++numbers;
+        long number = ++lastRequestNumber;
         if (request.isRead() && !world.tampering().readsUseReadIndex()) {
             application.awaitRead(0, request);
         } else if (request.isRead()) {
-            reading.put(number, request);
+            pendingReads.put(number, request);
             step(new Input.ReadIndex(number));
         } else {
-            proposing.put(number, request);
+            pendingProposals.put(number, request);
             Input.Proposal proposal =
                     new Input.Proposal(number, request.id(), request.command().encode());
             step(new Input.Propose(List.of(proposal), machine.clock().wallMillis()));
@@ -155,27 +156,27 @@ final class RaftProcess {
     }
 
     void change(Operator operator, io.quorate.raft.core.membership.MembershipChange change) {
-        long number = ++numbers;
-        changing.put(number, operator);
+        long number = ++lastRequestNumber;
+        pendingChanges.put(number, operator);
         step(new Input.ChangeMembership(number, change));
     }
 
     void transfer(Optional<NodeId> to) {
-        step(new Input.Transfer(++numbers, to));
+        step(new Input.Transfer(++lastRequestNumber, to));
     }
 
     void step(Input input) {
         RaftState before = state;
-        Input given = world.tampering().input(before, input);
+        Input tamperedInput = world.tampering().input(before, input);
         Transition transition;
         try {
-            transition = core.step(before, machine.clock().nanos(), given);
+            transition = core.step(before, machine.clock().nanos(), tamperedInput);
         } catch (RuntimeException | AssertionError e) {
             throw new SimulationFailure("core's own assertions", machine.id() + " at " + input + ": " + e, e);
         }
         state = transition.state();
-        Output output = world.tampering().output(before, state, given, transition.output());
-        world.rules().onStep(machine, before, state, given, output);
+        Output output = world.tampering().output(before, state, tamperedInput, transition.output());
+        world.rules().onStep(machine, before, state, tamperedInput, output);
         execute(output);
     }
 
@@ -186,7 +187,7 @@ final class RaftProcess {
         }
         output.sendNow().forEach(this::send);
         if (!output.sendAfter().isEmpty() || output.restore().isPresent()) {
-            held.add(new Held(output.token(), output.sendAfter(), output.restore()));
+            unsyncedOutputs.add(new UnsyncedOutput(output.token(), output.sendAfter(), output.restore()));
             output.restore().ifPresent(application::expectRestore);
             releaseHeld();
         }
@@ -197,17 +198,17 @@ final class RaftProcess {
         if (output.wantsSnapshot()) {
             snapshotTransfers.takeSnapshot();
         }
-        output.proposed().forEach(this::proposed);
+        output.proposed().forEach(this::onProposalAnswer);
         output.reads().forEach(this::readAnswered);
         output.changes().forEach(this::changeAnswered);
     }
 
     private void releaseHeld() {
-        while (!held.isEmpty() && held.peek().token() <= persistedToken) {
-            Held next = held.remove();
+        while (!unsyncedOutputs.isEmpty() && unsyncedOutputs.peek().token() <= persistedToken) {
+            UnsyncedOutput next = unsyncedOutputs.remove();
             next.restore().ifPresent(meta -> {
                 application.restore(meta);
-                applied();
+                reportAppliedIndex();
             });
             next.messages().forEach(this::send);
         }
@@ -225,17 +226,18 @@ final class RaftProcess {
     }
 
     /** Reports the applied index to the core, and answers the reads that waited for it. */
-    void applied() {
+    void reportAppliedIndex() {
         machine.deliverLater(0, "applied", running -> {
             running.application.answerReads();
             running.step(new Input.Applied(running.application.index()));
         });
     }
 
-    private void proposed(Output.Proposed proposed) {
-        Request request = proposing.remove(proposed.number());
+    private void onProposalAnswer(Output.Proposed proposed) {
+        Request request = pendingProposals.remove(proposed.number());
         if (request == null) {
-            throw new SimulationFailure("responses match their requests", "an answer to an unknown proposal: " + proposed);
+            throw new SimulationFailure(
+                    "responses match their requests", "an answer to an unknown proposal: " + proposed);
         }
         if (proposed instanceof Output.Proposed.Appended appended) {
             application.await(appended.index(), appended.term(), request);
@@ -245,7 +247,7 @@ final class RaftProcess {
     }
 
     private void readAnswered(Output.ReadAnswer answer) {
-        Request request = reading.remove(answer.context());
+        Request request = pendingReads.remove(answer.context());
         if (request == null) {
             throw new SimulationFailure("responses match their requests", "an answer to an unknown read: " + answer);
         }
@@ -257,9 +259,9 @@ final class RaftProcess {
     }
 
     private void changeAnswered(Output.ChangeAnswer answer) {
-        Operator operator = changing.remove(answer.number());
+        Operator operator = pendingChanges.remove(answer.number());
         if (operator != null) {
-            operator.answered(answer);
+            operator.onChangeAnswer(answer);
         }
     }
 }

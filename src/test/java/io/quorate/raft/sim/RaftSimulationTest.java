@@ -19,8 +19,8 @@ class RaftSimulationTest {
         System.out.println("Raft simulation with rollbacks: " + series);
         assertThat(series.failures()).isEmpty();
         if (System.getProperty("simulation.seeds") == null) {
-            assertThat(series.renewals()).isPositive();
-            assertThat(series.rollbacks() - series.renewals()).isGreaterThan(5);
+            assertThat(series.incarnationChanges()).isPositive();
+            assertThat(series.rollbacks() - series.incarnationChanges()).isGreaterThan(5);
         }
     }
 

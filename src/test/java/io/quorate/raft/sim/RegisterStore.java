@@ -17,14 +17,14 @@ final class RegisterStore {
     static final String DONE = "ok";
     static final String OTHER_VALUE = "other";
 
-    /** Keeps requests for longer than a {@link Client} retries them. */
+    /** Keeps requests for longer than a {@link SimulatedClient} retries them. */
     private static final Sessions NO_SESSIONS = Sessions.limited(240, Duration.ofHours(1));
 
     private final Map<String, String> registers = new TreeMap<>();
     private Sessions sessions = NO_SESSIONS;
 
     /** An incremental checksum, which is equal for equal states. */
-    private long sum;
+    private long checksum;
 
     /** The client's result, and whether the command was executed rather than deduplicated. */
     record Applied(String answer, boolean first) {}
@@ -34,12 +34,12 @@ final class RegisterStore {
     }
 
     long hash() {
-        return sum * 31 + sessions.size();
+        return checksum * 31 + sessions.size();
     }
 
-    Applied apply(Entry entry, Entry.Command command, boolean remembers) {
+    Applied apply(Entry entry, Entry.Command command, boolean deduplicates) {
         Optional<Bytes> known = command.request().flatMap(sessions::result);
-        if (known.isPresent() && remembers) {
+        if (known.isPresent() && deduplicates) {
             return new Applied(text(known.get().unsafeArray()), false);
         }
         String answer = change(RegisterCommand.decode(command.data()));
@@ -49,7 +49,7 @@ final class RegisterStore {
 
     private void remember(RequestId request, String answer, long stampMillis) {
         sessions = sessions.remember(request, bytes(answer), stampMillis);
-        sum += mix(request.text(), answer);
+        checksum += mix(request.text(), answer);
     }
 
     private String change(RegisterCommand command) {
@@ -70,9 +70,9 @@ final class RegisterStore {
     private void set(String key, Optional<String> value) {
         String before = value.isPresent() ? registers.put(key, value.get()) : registers.remove(key);
         if (before != null) {
-            sum -= mix(key, before);
+            checksum -= mix(key, before);
         }
-        value.ifPresent(text -> sum += mix(key, text));
+        value.ifPresent(text -> checksum += mix(key, text));
     }
 
     private static long mix(String key, String value) {
@@ -82,32 +82,33 @@ final class RegisterStore {
 
     /** The format is the checksum, one line per register, an empty line, and the encoded sessions. */
     Bytes snapshot() {
-        StringBuilder text = new StringBuilder().append(sum).append('\n');
+        StringBuilder text = new StringBuilder().append(checksum).append('\n');
         registers.forEach(
                 (key, value) -> text.append(key).append('=').append(value).append('\n'));
         byte[] head = bytes(text.append('\n').toString()).unsafeArray();
         byte[] tail = sessions.encode().unsafeArray();
-        byte[] whole = Arrays.copyOf(head, head.length + tail.length);
-        System.arraycopy(tail, 0, whole, head.length, tail.length);
-        return Bytes.owning(whole);
+        byte[] snapshotBytes = Arrays.copyOf(head, head.length + tail.length);
+        System.arraycopy(tail, 0, snapshotBytes, head.length, tail.length);
+        return Bytes.owning(snapshotBytes);
     }
 
     static RegisterStore restore(Bytes snapshot) {
-        byte[] whole = snapshot.unsafeArray();
+        byte[] snapshotBytes = snapshot.unsafeArray();
         int end = 1;
-        while (whole[end - 1] != '\n' || whole[end] != '\n') {
+        while (snapshotBytes[end - 1] != '\n' || snapshotBytes[end] != '\n') {
             end++;
         }
         RegisterStore store = new RegisterStore();
-        String[] lines = text(Arrays.copyOf(whole, end)).split("\n", -1);
+        String[] lines = text(Arrays.copyOf(snapshotBytes, end)).split("\n", -1);
         for (int i = 1; i < lines.length; i++) {
             int equals = lines[i].indexOf('=');
             if (equals > 0) {
                 store.registers.put(lines[i].substring(0, equals), lines[i].substring(equals + 1));
             }
         }
-        store.sum = Long.parseLong(lines[0]);
-        store.sessions = NO_SESSIONS.decoded(Bytes.owning(Arrays.copyOfRange(whole, end + 1, whole.length)));
+        store.checksum = Long.parseLong(lines[0]);
+        store.sessions =
+                NO_SESSIONS.decoded(Bytes.owning(Arrays.copyOfRange(snapshotBytes, end + 1, snapshotBytes.length)));
         return store;
     }
 

@@ -36,12 +36,12 @@ final class Rules {
         return commits;
     }
 
-    void onStart(Machine machine, RaftState state) {
+    void onStart(SimulatedMachine machine, RaftState state) {
         durability.onStart(machine, state);
         leases.onStart(machine);
     }
 
-    void onStep(Machine machine, RaftState before, RaftState after, Input input, Output output) {
+    void onStep(SimulatedMachine machine, RaftState before, RaftState after, Input input, Output output) {
         elections.onStep(machine, before, after);
         leases.onStep(machine, before, after, input, output);
         logs.onStep(machine, before, after, output);
@@ -49,21 +49,26 @@ final class Rules {
         commits.onStep(machine, before, after);
     }
 
-    void onSend(Machine machine, Output.Outbound outbound) {
+    void onSend(SimulatedMachine machine, Output.Outbound outbound) {
         durability.onSend(machine, outbound);
         elections.onSend(machine, outbound);
     }
 
-    void onSync(Machine machine, DurableState before, DurableState after) {
+    void onSync(SimulatedMachine machine, DurableState before, DurableState after) {
         durability.onSync(machine, before, after);
     }
 
     void onApply(
-            Machine machine, long indexBefore, Entry entry, RegisterStore store, String answer, boolean firstEffect) {
+            SimulatedMachine machine,
+            long indexBefore,
+            Entry entry,
+            RegisterStore store,
+            String answer,
+            boolean firstEffect) {
         states.onApply(machine, indexBefore, entry, store, answer, firstEffect);
     }
 
-    void onRestore(Machine machine, SnapshotMeta meta, RegisterStore store) {
+    void onRestore(SimulatedMachine machine, SnapshotMeta meta, RegisterStore store) {
         states.onRestore(machine, meta, store);
     }
 

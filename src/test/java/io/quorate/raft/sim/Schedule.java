@@ -12,7 +12,7 @@ final class Schedule {
      * @param component the machine, link or client
      * @param detail printed if the run fails; must be immutable
      */
-    record Event(long at, long number, String where, String what, Object detail, Runnable action)
+    record Event(long at, long number, String component, String eventName, Object detail, Runnable action)
             implements Comparable<Event> {
         @Override
         public int compareTo(Event other) {
@@ -21,7 +21,7 @@ final class Schedule {
 
         @Override
         public String toString() {
-            return String.format("%12.6f s  %-10s %-14s %s", at / 1e9, where, what, detail);
+            return String.format("%12.6f s  %-10s %-14s %s", at / 1e9, component, eventName, detail);
         }
     }
 
@@ -32,18 +32,18 @@ final class Schedule {
 
     private final PriorityQueue<Event> events = new PriorityQueue<>();
     private long now;
-    private long numbers;
+    private long nextEventNumber;
 
     long now() {
         return now;
     }
 
-    void in(long delayNanos, String where, String what, Runnable action) {
-        in(delayNanos, where, what, NO_DETAIL, action);
+    void after(long delayNanos, String component, String eventName, Runnable action) {
+        after(delayNanos, component, eventName, NO_DETAIL, action);
     }
 
-    void in(long delayNanos, String where, String what, Object detail, Runnable action) {
-        events.add(new Event(now + delayNanos, numbers++, where, what, detail, action));
+    void after(long delayNanos, String component, String eventName, Object detail, Runnable action) {
+        events.add(new Event(now + delayNanos, nextEventNumber++, component, eventName, detail, action));
     }
 
     /** Advances the time to the next event and returns it. The queue is never empty, because ticks repeat forever. */

@@ -15,10 +15,10 @@ record SeededRun(long seed, Optional<Simulation.Outcome> outcome, Optional<Failu
     record Failure(String invariant, long event, String report) {}
 
     static SeededRun of(long seed, int chaosEvents, Tampering tampering) {
-        return of(Plan.of(seed, chaosEvents), tampering);
+        return of(SimulationPlan.of(seed, chaosEvents), tampering);
     }
 
-    static SeededRun of(Plan plan, Tampering tampering) {
+    static SeededRun of(SimulationPlan plan, Tampering tampering) {
         Simulation simulation = new Simulation(plan, tampering);
         try {
             return new SeededRun(plan.seed(), Optional.of(simulation.run()), Optional.empty());
@@ -29,12 +29,12 @@ record SeededRun(long seed, Optional<Simulation.Outcome> outcome, Optional<Failu
         }
     }
 
-    private static SeededRun failed(Plan plan, Simulation simulation, String invariant, Throwable e) {
+    private static SeededRun failed(SimulationPlan plan, Simulation simulation, String invariant, Throwable e) {
         Failure failure = new Failure(invariant, simulation.events(), report(plan, simulation, e));
         return new SeededRun(plan.seed(), Optional.empty(), Optional.of(failure));
     }
 
-    private static String report(Plan plan, Simulation simulation, Throwable e) {
+    private static String report(SimulationPlan plan, Simulation simulation, Throwable e) {
         StringBuilder text = new StringBuilder();
         text.append("seed ").append(plan.seed()).append(", event ").append(simulation.events());
         text.append("\n").append(e instanceof SimulationFailure ? e.getMessage() : e.toString());
@@ -51,7 +51,7 @@ record SeededRun(long seed, Optional<Simulation.Outcome> outcome, Optional<Failu
                 .forEach(fault -> text.append("  ")
                         .append(fault)
                         .append(": ")
-                        .append(fault.meaning())
+                        .append(fault.description())
                         .append('\n'));
         Throwable cause = e.getCause() == null ? e : e.getCause();
         for (StackTraceElement frame : cause.getStackTrace()) {

@@ -105,7 +105,7 @@ final class ShellMutants {
         private final Map<RaftProcess, Long> leases = new WeakHashMap<>();
 
         @Override
-        public boolean leads(RaftProcess raftProcess, long nowNanos) {
+        public boolean claimsLeadership(RaftProcess raftProcess, long nowNanos) {
             raftProcess.state().leaseUntilNanos().ifPresent(until -> leases.put(raftProcess, until));
             Long until = leases.get(raftProcess);
             return until != null && nowNanos < until;

@@ -9,49 +9,57 @@ import io.quorate.raft.core.membership.NodeId;
 final class Simulation {
 
     /** A leader must be elected within this time after the faults end. */
-    private static final long ELECTION_DEADLINE = 10 * Plan.ELECTION_TIMEOUT.toNanos();
+    private static final long ELECTION_DEADLINE = 10 * SimulationPlan.ELECTION_TIMEOUT.toNanos();
 
     /** All operations must be answered and all nodes equal within this time after the faults end. */
-    private static final long CONVERGENCE_DEADLINE = 30 * Plan.ELECTION_TIMEOUT.toNanos();
+    private static final long CONVERGENCE_DEADLINE = 30 * SimulationPlan.ELECTION_TIMEOUT.toNanos();
 
     private final World world;
     private final Clients clients;
     private final Operator operator;
-    private final Chaos chaos;
+    private final FaultInjector faultInjector;
     private long events;
 
-    Simulation(Plan plan, Tampering tampering) {
+    Simulation(SimulationPlan plan, Tampering tampering) {
         world = new World(plan, tampering);
         for (int i = 1; i <= plan.voters() + plan.spares(); i++) {
-            world.add(new Machine(world, new NodeId("n" + i)));
+            world.add(new SimulatedMachine(world, new NodeId("n" + i)));
         }
         clients = new Clients(world);
         operator = new Operator(world);
-        chaos = new Chaos(world, operator);
+        faultInjector = new FaultInjector(world, operator);
     }
 
     /** The statistics of a successful run. */
     record Outcome(
-            long events, long answered, long committed, long lastTerm, long changes, long rollbacks, long renewals) {}
+            long events,
+            long answered,
+            long committed,
+            long lastTerm,
+            long changes,
+            long rollbacks,
+            long incarnationChanges) {}
 
     Outcome run() {
         new InitialBootstrap(world).begin();
-        operator.actLater();
-        chaos.begin();
+        operator.scheduleNextAction();
+        faultInjector.begin();
         for (int i = 0; i < world.plan().chaosEvents(); i++) {
             step();
         }
-        chaos.end();
+        faultInjector.end();
         awaitRecovery();
-        clients.check();
+        clients.checkLinearizability();
         return new Outcome(
                 events,
                 clients.answered(),
-                world.rules().commits().last(),
+                world.rules().commits().lastCommittedIndex(),
                 lastTerm(),
-                operator.done(),
-                chaos.rollbacks(),
-                world.machines().stream().mapToLong(Machine::renewals).sum());
+                operator.completedChanges(),
+                faultInjector.rollbacks(),
+                world.machines().stream()
+                        .mapToLong(SimulatedMachine::incarnationChanges)
+                        .sum());
     }
 
     private void step() {
@@ -68,8 +76,8 @@ final class Simulation {
             checkDeadline(healedAt, ELECTION_DEADLINE, "leader");
             step();
         }
-        long ledAt = world.schedule().now();
-        while (world.schedule().now() < ledAt + Schedule.SECOND) {
+        long electedAt = world.schedule().now();
+        while (world.schedule().now() < electedAt + Schedule.SECOND) {
             step();
         }
         clients.close();
@@ -83,19 +91,19 @@ final class Simulation {
         SimulationFailure.check(
                 world.schedule().now() - since < limit,
                 "the cluster recovers after the faults end",
-                () -> "no " + what + " " + limit / Schedule.SECOND + " s after the faults ended; " + new Convergence(world)
-                        + "; " + clients);
+                () -> "no " + what + " " + limit / Schedule.SECOND + " s after the faults ended; "
+                        + new Convergence(world) + "; " + clients);
     }
 
     private boolean hasLeader() {
         return world.machines().stream()
                 .anyMatch(machine ->
-                        machine.replica().filter(RaftProcess::holdsLease).isPresent());
+                        machine.process().filter(RaftProcess::holdsLease).isPresent());
     }
 
     private long lastTerm() {
         return world.machines().stream()
-                .flatMap(machine -> machine.replica().stream())
+                .flatMap(machine -> machine.process().stream())
                 .mapToLong(raftProcess -> raftProcess.state().term())
                 .max()
                 .orElse(0);

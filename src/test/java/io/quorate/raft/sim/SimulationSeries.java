@@ -24,7 +24,7 @@ final class SimulationSeries {
     private long terms;
     private long changes;
     private long rollbacks;
-    private long renewals;
+    private long incarnationChanges;
 
     SimulationSeries(long firstSeed, int seeds, int chaosEvents) {
         this.firstSeed = Long.getLong("simulation.firstSeed", firstSeed);
@@ -40,9 +40,9 @@ final class SimulationSeries {
         return run(plan -> plan.with(Fault.ROLLBACK));
     }
 
-    private SimulationSeries run(UnaryOperator<Plan> change) {
+    private SimulationSeries run(UnaryOperator<SimulationPlan> change) {
         for (long seed = firstSeed; seed < firstSeed + seeds && failed.size() < MAX_FAILURES; seed++) {
-            SeededRun run = SeededRun.of(change.apply(Plan.of(seed, chaosEvents)), Tampering.NONE);
+            SeededRun run = SeededRun.of(change.apply(SimulationPlan.of(seed, chaosEvents)), Tampering.NONE);
             run.outcome().ifPresent(this::count);
             if (run.failure().isPresent()) {
                 failed.add(run);
@@ -59,7 +59,7 @@ final class SimulationSeries {
         terms += outcome.lastTerm();
         changes += outcome.changes();
         rollbacks += outcome.rollbacks();
-        renewals += outcome.renewals();
+        incarnationChanges += outcome.incarnationChanges();
     }
 
     long rollbacks() {
@@ -67,8 +67,8 @@ final class SimulationSeries {
     }
 
     /** The number of rollbacks that a leader detected, so that the node took a new incarnation. */
-    long renewals() {
-        return renewals;
+    long incarnationChanges() {
+        return incarnationChanges;
     }
 
     long runs() {
@@ -84,8 +84,8 @@ final class SimulationSeries {
         StringBuilder text = new StringBuilder();
         for (SeededRun run : failed) {
             SeededRun.Failure failure = run.failure().orElseThrow();
-            String all = failure.report();
-            text.append(text.isEmpty() ? all : all.substring(all.lastIndexOf("\nseed ")));
+            String report = failure.report();
+            text.append(text.isEmpty() ? report : report.substring(report.lastIndexOf("\nseed ")));
         }
         return text.toString();
     }
@@ -94,6 +94,6 @@ final class SimulationSeries {
     public String toString() {
         return runs + " seeds from " + firstSeed + ": " + events + " events, " + terms + " terms, " + committed
                 + " entries committed, " + answered + " operations answered, " + changes + " membership changes, "
-                + rollbacks + " rollbacks, " + renewals + " new incarnations, " + failed.size() + " failures";
+                + rollbacks + " rollbacks, " + incarnationChanges + " new incarnations, " + failed.size() + " failures";
     }
 }

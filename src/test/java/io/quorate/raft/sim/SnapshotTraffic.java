@@ -22,13 +22,13 @@ final class SnapshotTraffic {
     private static final int MAX_BYTES = 1 << 20;
 
     private final World world;
-    private final Machine machine;
+    private final SimulatedMachine machine;
     private final RaftProcess raftProcess;
     private final Map<NodeId, ChunkSender> senders = new TreeMap<>();
     private final ChunkReceiver receiver = new ChunkReceiver(MAX_BYTES);
-    private boolean taking;
+    private boolean isTakingSnapshot;
 
-    SnapshotTraffic(World world, Machine machine, RaftProcess raftProcess) {
+    SnapshotTraffic(World world, SimulatedMachine machine, RaftProcess raftProcess) {
         this.world = world;
         this.machine = machine;
         this.raftProcess = raftProcess;
@@ -36,14 +36,14 @@ final class SnapshotTraffic {
 
     void takeSnapshot() {
         Optional<SnapshotMeta> position = raftProcess.application().position();
-        if (taking || position.isEmpty()) {
+        if (isTakingSnapshot || position.isEmpty()) {
             return;
         }
-        taking = true;
+        isTakingSnapshot = true;
         StoredSnapshot snapshot = new StoredSnapshot(
                 position.get(), raftProcess.application().store().snapshot());
         machine.store(snapshot, running -> {
-            taking = false;
+            isTakingSnapshot = false;
             running.step(new Input.SnapshotTaken(snapshot.meta()));
         });
     }

@@ -20,38 +20,44 @@ final class StateRules {
     /** The state's hash after each index, from the first node that applied the index. */
     private final List<Long> hashes = new ArrayList<>();
 
-    private final Map<String, String> effects = new HashMap<>();
+    private final Map<String, String> answersByRequest = new HashMap<>();
 
     StateRules(CommitRules commits) {
         this.commits = commits;
     }
 
     void onApply(
-            Machine machine, long indexBefore, Entry entry, RegisterStore store, String answer, boolean firstEffect) {
+            SimulatedMachine machine,
+            long indexBefore,
+            Entry entry,
+            RegisterStore store,
+            String answer,
+            boolean isFirstExecution) {
         SimulationFailure.check(
                 entry.index() == indexBefore + 1,
                 "every entry is applied once, in order",
                 () -> machine.id() + " applies " + entry + " after " + indexBefore);
         SimulationFailure.check(
-                entry.index() <= commits.last() && commits.entry(entry.index()).equals(entry),
+                entry.index() <= commits.lastCommittedIndex()
+                        && commits.entry(entry.index()).equals(entry),
                 "only what is committed is applied",
-                () -> machine.id() + " applies " + entry + "; committed up to " + commits.last());
+                () -> machine.id() + " applies " + entry + "; committed up to " + commits.lastCommittedIndex());
         if (hashes.size() < entry.index()) {
             hashes.add(store.hash());
-            countEffect(machine, entry, answer, firstEffect);
+            countEffect(machine, entry, answer, isFirstExecution);
         }
         checkSameState(machine, entry.index(), store);
     }
 
-    private void countEffect(Machine machine, Entry entry, String answer, boolean firstEffect) {
+    private void countEffect(SimulatedMachine machine, Entry entry, String answer, boolean isFirstExecution) {
         Optional<RequestId> request =
                 entry.content() instanceof Entry.Command command ? command.request() : Optional.empty();
         if (request.isEmpty()) {
             return;
         }
-        String before = effects.putIfAbsent(request.get().text(), answer);
+        String before = answersByRequest.putIfAbsent(request.get().text(), answer);
         SimulationFailure.check(
-                before == null || !firstEffect,
+                before == null || !isFirstExecution,
                 "a request takes effect once",
                 () -> machine.id() + " executes " + request.get().text() + " again at " + entry.index());
         SimulationFailure.check(
@@ -60,14 +66,14 @@ final class StateRules {
                 () -> request.get().text() + " is answered " + answer + " after " + before);
     }
 
-    private void checkSameState(Machine machine, long index, RegisterStore store) {
+    private void checkSameState(SimulatedMachine machine, long index, RegisterStore store) {
         SimulationFailure.check(
                 hashes.get((int) index - 1) == store.hash(),
                 "equal states at equal indexes",
                 () -> machine.id() + " differs from the other nodes at index " + index);
     }
 
-    void onRestore(Machine machine, SnapshotMeta meta, RegisterStore store) {
+    void onRestore(SimulatedMachine machine, SnapshotMeta meta, RegisterStore store) {
         SimulationFailure.check(
                 meta.index() <= hashes.size(),
                 "only what is committed is applied",
@@ -82,8 +88,9 @@ final class StateRules {
     /** Checks a result that a client received. */
     void acknowledged(String request, String answer) {
         SimulationFailure.check(
-                answer.equals(effects.get(request)),
+                answer.equals(answersByRequest.get(request)),
                 "an acknowledged request was applied",
-                () -> request + " was answered " + answer + "; result in the state machine: " + effects.get(request));
+                () -> request + " was answered " + answer + "; result in the state machine: "
+                        + answersByRequest.get(request));
     }
 }

@@ -46,7 +46,7 @@ interface Tampering {
     }
 
     /** Whether the node claims leadership. */
-    default boolean leads(RaftProcess raftProcess, long nowNanos) {
+    default boolean claimsLeadership(RaftProcess raftProcess, long nowNanos) {
         return raftProcess.state().leadsAt(nowNanos);
     }
 

@@ -9,24 +9,24 @@ import java.util.TreeMap;
 /** The shared state of one simulation run. */
 final class World {
 
-    private final Plan plan;
+    private final SimulationPlan plan;
     private final Tampering tampering;
     private final Schedule schedule = new Schedule();
     private final Trace trace = new Trace();
     private final Network network;
     private final Rules rules;
-    private final NavigableMap<NodeId, Machine> machines = new TreeMap<>();
+    private final NavigableMap<NodeId, SimulatedMachine> machines = new TreeMap<>();
     private boolean healed;
     private boolean areFaultsSuspended;
 
-    World(Plan plan, Tampering tampering) {
+    World(SimulationPlan plan, Tampering tampering) {
         this.plan = plan;
         this.tampering = tampering;
         this.network = new Network(schedule, plan);
         this.rules = new Rules(this);
     }
 
-    Plan plan() {
+    SimulationPlan plan() {
         return plan;
     }
 
@@ -50,19 +50,19 @@ final class World {
         return rules;
     }
 
-    void add(Machine machine) {
+    void add(SimulatedMachine machine) {
         machines.put(machine.id(), machine);
     }
 
-    Machine machine(NodeId id) {
-        Machine machine = machines.get(id);
+    SimulatedMachine machine(NodeId id) {
+        SimulatedMachine machine = machines.get(id);
         if (machine == null) {
             throw new IllegalArgumentException("no machine " + id);
         }
         return machine;
     }
 
-    Collection<Machine> machines() {
+    Collection<SimulatedMachine> machines() {
         return Collections.unmodifiableCollection(machines.values());
     }
 

@@ -19,16 +19,16 @@ import org.junit.jupiter.api.Test;
 class RoleRestorationTest {
 
     private static final InstanceKey DB1 = Topologies.key("db1");
-    private static final String RESTARTED =
+    private static final String RESTARTED_PRIMARY =
             "db1 primary runs-event=tidy tag=role-before-restart=semi-sync:3600000ms/1/wait_no_replica/AFTER_SYNC;events:on";
 
-    private static PlanningResult plan(String drawing) {
+    private static PlanningResult plan(String topologyText) {
         return new WritabilityAdjustment(DB1)
-                .plan(new PlanContext(Topologies.parse(drawing), OperationPolicy.DEFAULTS, Topologies.NOW));
+                .plan(new PlanContext(Topologies.parse(topologyText), OperationPolicy.DEFAULTS, Topologies.NOW));
     }
 
-    private static List<Step> steps(String drawing) {
-        return plan(drawing)
+    private static List<Step> steps(String topologyText) {
+        return plan(topologyText)
                 .fold(
                         ready -> ready.plan().stages().stream()
                                 .flatMap(stage -> stage.stepsPerServer().stream())
@@ -39,7 +39,7 @@ class RoleRestorationTest {
 
     @Test
     void semiSyncIsRestoredBeforeTheFirstWriteAndEventsAfterIt() {
-        List<ScheduledEvents.Name> events = Topologies.parse(RESTARTED)
+        List<ScheduledEvents.Name> events = Topologies.parse(RESTARTED_PRIMARY)
                 .member(DB1)
                 .orElseThrow()
                 .instance()
@@ -47,7 +47,7 @@ class RoleRestorationTest {
                 .events()
                 .running();
 
-        assertThat(steps(RESTARTED + " read-only after-commit semi-sync-timeout=10s\n+ db2"))
+        assertThat(steps(RESTARTED_PRIMARY + " read-only after-commit semi-sync-timeout=10s\n+ db2"))
                 .containsExactly(
                         new Step.Perform(
                                 DB1,
@@ -72,11 +72,12 @@ class RoleRestorationTest {
 
     @Test
     void aPrimaryThatLostWritesOfItsPredecessorStaysReadOnly() {
-        String predecessor = "3e11fa47-71ca-11e1-9e33-c80aa9429562";
-        String primary = "db1 read-only gtid=" + predecessor + ":1-995\n";
+        String predecessorUuid = "3e11fa47-71ca-11e1-9e33-c80aa9429562";
+        String primary = "db1 read-only gtid=" + predecessorUuid + ":1-995\n";
 
-        assertThat(steps(primary + "+ db2 gtid=" + predecessor + ":1-1000")).isEmpty();
-        assertThat(steps(primary + "+ db2 gtid=" + predecessor + ":1-990 retrieved=" + predecessor + ":991-1000"))
+        assertThat(steps(primary + "+ db2 gtid=" + predecessorUuid + ":1-1000")).isEmpty();
+        assertThat(steps(primary + "+ db2 gtid=" + predecessorUuid + ":1-990 retrieved=" + predecessorUuid
+                        + ":991-1000"))
                 .isEmpty();
         assertThat(steps("db1 mariadb read-only gtid=0-77-995\n+ db2 mariadb gtid=0-77-1000"))
                 .isEmpty();
@@ -84,9 +85,9 @@ class RoleRestorationTest {
 
     @Test
     void errantTransactionsOfAReplicaDoNotKeepThePrimaryReadOnly() {
-        String stranger = "3e11fa47-71ca-11e1-9e33-c80aa9429562";
+        String unrelatedUuid = "3e11fa47-71ca-11e1-9e33-c80aa9429562";
 
-        assertThat(steps("db1 read-only gtid=1-1000\n+ db2 gtid=1-1000," + stranger + ":1-3"))
+        assertThat(steps("db1 read-only gtid=1-1000\n+ db2 gtid=1-1000," + unrelatedUuid + ":1-3"))
                 .hasSize(1);
         assertThat(steps("db1 read-only gtid=1-1000,db2:1-5\n+ db2 gtid=1-1000,db2:1-6"))
                 .hasSize(1);
@@ -96,9 +97,9 @@ class RoleRestorationTest {
 
     @Test
     void restoresSemiSyncOnAWritablePrimaryOnlyIfAReplicaCanAcknowledge() {
-        assertThat(steps(RESTARTED + "\n+ db2 semi-sync-replica"))
+        assertThat(steps(RESTARTED_PRIMARY + "\n+ db2 semi-sync-replica"))
                 .contains(new Step.SetSemiSync(DB1, Step.SetSemiSync.Side.SOURCE, true));
-        assertThat(plan(RESTARTED + "\n+ db2\n+ db3 semi-sync-replica io-error"))
+        assertThat(plan(RESTARTED_PRIMARY + "\n+ db2\n+ db3 semi-sync-replica io-error"))
                 .isInstanceOf(PlanningResult.Refusal.class);
     }
 }

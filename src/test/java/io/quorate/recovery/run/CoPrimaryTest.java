@@ -25,31 +25,32 @@ import org.junit.jupiter.api.Test;
 /** The failover of a co-primary, on in-memory servers. */
 class CoPrimaryTest {
 
-    private static final String DRAWING = """
+    private static final String TOPOLOGY = """
             db1 co-primary=db2 refused
             + db2 io-error read-only gtid=1-900
             + db3 io-error gtid=1-905
             """;
 
-    private static final ExecutorService BLOCKING = Executors.newCachedThreadPool();
+    private static final ExecutorService EXECUTOR = Executors.newCachedThreadPool();
 
     @AfterAll
     static void stop() {
-        BLOCKING.shutdownNow();
+        EXECUTOR.shutdownNow();
     }
 
-    private static Incident incident(String drawing, boolean onlyOther) {
-        Incident incident = new Incident(BLOCKING, drawing).of(RecoveryKind.CO_PRIMARY, "DeadCoMaster", "db1");
-        incident.policy =
-                incident.policy.with(new RecoveryPolicy.OtherFailures(onlyOther, false, OperationPolicy.DEFAULTS));
+    private static Incident incident(String topologyText, boolean onlyOtherCoPrimary) {
+        Incident incident =
+                new Incident(EXECUTOR, topologyText).withFailure(RecoveryKind.CO_PRIMARY, "DeadCoMaster", "db1");
+        incident.policy = incident.policy.with(
+                new RecoveryPolicy.OtherFailures(onlyOtherCoPrimary, false, OperationPolicy.DEFAULTS));
         return incident;
     }
 
     @Test
     void theSurvivorIsPromotedAndKeepsItsSourceAlthoughAReplicaIsAhead() {
-        Incident incident = incident(DRAWING, true);
+        Incident incident = incident(TOPOLOGY, true);
         RecoveryRecord.Result result = result(incident.recover());
-        assertThat(result.successor()).as("%s", incident.steps()).contains(key("db2"));
+        assertThat(result.successor()).as("%s", incident.timeline()).contains(key("db2"));
         assertThat(result.lostReplicas()).isEmpty();
         FakeServer promoted = incident.servers.server("db2");
         assertThat(promoted.isWritable()).isTrue();
@@ -59,7 +60,7 @@ class CoPrimaryTest {
         assertThat(replica.source()).contains(key("db2"));
         assertThat(replica.isReplicating()).isTrue();
         assertThat(promoted.executed().contains(replica.executed())).isTrue();
-        assertThat(incident.points)
+        assertThat(incident.hookPointsRun)
                 .containsExactly(
                         HookPoint.ON_FAILURE_DETECTION,
                         HookPoint.PRE_FAILOVER,
@@ -87,55 +88,61 @@ class CoPrimaryTest {
     /** The earlier failover left db1 as the only primary, so no co-primary can take over. */
     @Test
     void aCoPrimaryThatAlreadyReplacedItsPeerIsReplacedByAReplica() {
-        String drawing = """
+        String topologyText = """
                 db1 co-primary=db2 refused
                 + db2 refused writable
                 + db3 io-error gtid=1-900
                 + db4 io-error gtid=1-905
                 """;
-        Incident incident = incident(drawing, true);
-        new PastRecoveries(incident.log).recovered(RecoveryKind.CO_PRIMARY, "db2", "db1");
+        Incident incident = incident(topologyText, true);
+        new PastRecoveries(incident.log).addCompleted(RecoveryKind.CO_PRIMARY, "db2", "db1");
         RecoveryRecord.Result result = result(incident.recover(incident.forced(Optional.empty())));
-        assertThat(result.successor()).as("%s", incident.steps()).contains(key("db4"));
+        assertThat(result.successor()).as("%s", incident.timeline()).contains(key("db4"));
         assertThat(incident.servers.server("db4").source()).isEmpty();
         assertThat(incident.servers.server("db3").source()).contains(key("db4"));
 
-        Incident other = incident(drawing, true);
-        new PastRecoveries(other.log).recovered(RecoveryKind.CO_PRIMARY, "db2", "db1");
-        new PastRecoveries(other.log).recovered(RecoveryKind.CO_PRIMARY, "db1", "db2");
-        assertThat(other.recover(other.forced(Optional.empty())))
+        Incident afterTwoFailovers = incident(topologyText, true);
+        new PastRecoveries(afterTwoFailovers.log).addCompleted(RecoveryKind.CO_PRIMARY, "db2", "db1");
+        new PastRecoveries(afterTwoFailovers.log).addCompleted(RecoveryKind.CO_PRIMARY, "db1", "db2");
+        assertThat(afterTwoFailovers.recover(afterTwoFailovers.forced(Optional.empty())))
                 .as("db1 is fenced")
                 .isInstanceOf(RecoveryOutcome.NotAttempted.class);
-        ServerStatus fenced =
-                other.log.state().recoveries().servers().of(key("db1")).orElseThrow();
-        new StatusWriter(other.log, other.surroundings().tasks())
+        ServerStatus fenced = afterTwoFailovers
+                .log
+                .state()
+                .recoveries()
+                .servers()
+                .of(key("db1"))
+                .orElseThrow();
+        new StatusWriter(afterTwoFailovers.log, afterTwoFailovers.services().tasks())
                 .commit(fenced, ServerStatus.Event.RELEASED, "")
                 .toCompletableFuture()
                 .join();
-        assertThat(result(other.recover(other.forced(Optional.empty()))).successor())
+        assertThat(result(afterTwoFailovers.recover(afterTwoFailovers.forced(Optional.empty())))
+                        .successor())
                 .as("no successor, because the last failover promoted db2, which is dead")
                 .isEmpty();
     }
 
     @Test
-    void withoutTheCoPrimaryRuleTheMostAdvancedServerIsPromotedAndTheRingIsBroken() {
-        Incident incident = incident(DRAWING, false);
+    void promotesTheMostAdvancedReplicaIfTheCoPrimaryRuleIsOff() {
+        Incident incident = incident(TOPOLOGY, false);
         RecoveryRecord.Result result = result(incident.recover());
-        assertThat(result.successor()).as("%s", incident.steps()).contains(key("db3"));
+        assertThat(result.successor()).as("%s", incident.timeline()).contains(key("db3"));
         assertThat(incident.servers.server("db3").source()).isEmpty();
         assertThat(incident.servers.server("db2").source()).contains(key("db3"));
         assertThat(incident.servers.server("db2").isWritable()).isFalse();
     }
 
     @Test
-    void withoutTheCoPrimaryRuleAWritableSurvivorIsStillPromoted() {
-        Incident incident = incident(DRAWING.replace("read-only", "writable"), false);
+    void promotesAWritableCoPrimaryEvenIfTheCoPrimaryRuleIsOff() {
+        Incident incident = incident(TOPOLOGY.replace("read-only", "writable"), false);
         assertThat(result(incident.recover()).successor()).contains(key("db2"));
     }
 
     @Test
     void aDesignatedReplicaIsNotMadeWritableWhileTheSurvivorIsWritable() {
-        Incident incident = incident(DRAWING.replace("read-only", "writable"), false);
+        Incident incident = incident(TOPOLOGY.replace("read-only", "writable"), false);
         RecoveryRecord.Result result = result(incident.recover(incident.forced(Optional.of("db3"))));
         assertThat(result.successor()).isEmpty();
         assertThat(result.errors()).anyMatch(e -> e.startsWith("db2:3306, the other co-primary, is writable"));
@@ -145,25 +152,26 @@ class CoPrimaryTest {
 
     @Test
     void promotionConstraintsApplyToTheSurvivor() {
-        Incident lagging = incident(DRAWING.replace("read-only", "read-only lag=20m"), true);
+        Incident lagging = incident(TOPOLOGY.replace("read-only", "read-only lag=20m"), true);
         lagging.policy =
                 lagging.policy.with(RecoveryPolicy.Constraints.NONE.withLagLimit(Optional.of(Duration.ofMinutes(10))));
         RecoveryRecord.Result result = result(lagging.recover());
         assertThat(result.successor()).isEmpty();
         assertThat(result.errors()).anyMatch(e -> e.contains("FailMasterPromotionOnLagMinutes"));
 
-        Incident far = incident("""
+        Incident otherDataCenter = incident("""
                 db1 co-primary=db2 refused dc=a
                 + db2 io-error read-only dc=b
                 + db3 io-error dc=a
                 """, true);
-        far.policy = far.policy.with(RecoveryPolicy.Constraints.NONE.withSameDataCenter(true));
-        assertThat(result(far.recover()).errors()).anyMatch(e -> e.contains("PreventCrossDataCenterMasterFailover"));
+        otherDataCenter.policy = otherDataCenter.policy.with(RecoveryPolicy.Constraints.NONE.withSameDataCenter(true));
+        assertThat(result(otherDataCenter.recover()).errors())
+                .anyMatch(e -> e.contains("PreventCrossDataCenterMasterFailover"));
     }
 
     @Test
     void automaticRecoveryFollowsThePrimaryClusterFilter() {
-        Incident incident = incident(DRAWING, true);
+        Incident incident = incident(TOPOLOGY, true);
         incident.policy = incident.policy.with(RecoveryPolicy.Scope.DEFAULT.withIntermediateSources(ClusterFilter.ALL));
         assertThat(incident.recover())
                 .isInstanceOfSatisfying(

@@ -19,13 +19,13 @@ import org.junit.jupiter.api.Test;
 /** Timeline steps must not put an extra disk sync ahead of a commit that a failover waits for. */
 class CommitOrderTest {
 
-    private static final ExecutorService BLOCKING = Executors.newCachedThreadPool();
+    private static final ExecutorService EXECUTOR = Executors.newCachedThreadPool();
 
-    private final Incident incident = new Incident(BLOCKING, "db1 primary refused\n+ db2 io-error\n+ db3 io-error");
+    private final Incident incident = new Incident(EXECUTOR, "db1 primary refused\n+ db2 io-error\n+ db3 io-error");
 
     @AfterAll
     static void stop() {
-        BLOCKING.shutdownNow();
+        EXECUTOR.shutdownNow();
     }
 
     @Test
@@ -34,11 +34,11 @@ class CommitOrderTest {
         assertThat(incident.log.changes().subList(0, 4))
                 .hasExactlyElementsOfTypes(
                         RegisterDetection.class, RegisterRecovery.class, RecordSteps.class, RecordIntent.class);
-        assertThat(incident.steps()).containsAll(incident.failure().evidence());
+        assertThat(incident.timeline()).containsAll(incident.failure().evidence());
     }
 
     @Test
-    void verdictsFollowThePromotionIntentInOneChange() {
+    void candidateVerdictsAreCommittedInOneChangeAfterThePromotionIntent() {
         incident.recover();
         List<Change> fromIntent = incident.log.changes().stream()
                 .dropWhile(change -> !(change instanceof RecordIntent intent
@@ -51,15 +51,15 @@ class CommitOrderTest {
 
     @Test
     void evidenceDoesNotWaitForADetectionHook() {
-        incident.hook(HookPoint.ON_FAILURE_DETECTION, "true", Duration.ofMinutes(1))
+        incident.withHook(HookPoint.ON_FAILURE_DETECTION, "true", Duration.ofMinutes(1))
                 .recover();
         assertThat(incident.log.changes().get(1)).isInstanceOf(RecordSteps.class);
     }
 
     @Test
-    void evidenceIsStoredWithoutARecovery() {
+    void evidenceIsStoredEvenIfRecoveriesAreDisabled() {
         incident.log.propose(new RecoveryChange.SetRecoveriesDisabled(true));
         assertThat(incident.recover()).isInstanceOf(RecoveryOutcome.NotAttempted.class);
-        assertThat(incident.steps()).containsAll(incident.failure().evidence());
+        assertThat(incident.timeline()).containsAll(incident.failure().evidence());
     }
 }

@@ -1,6 +1,6 @@
 package io.quorate.recovery.run;
 
-import static io.quorate.recovery.run.RealRecovery.PATIENCE;
+import static io.quorate.recovery.run.RealRecovery.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.hooks.HookPoint;
@@ -47,60 +47,61 @@ class CompleteSuccessorIT {
     void aRestoredPrimaryThatSkippedItsOwnEventsIsNotPromoted(
             ServerDistribution version, int laterRows, @TempDir Path backup) throws Exception {
         try (SandboxTopology servers = TestServers.topology(version).replicas(2).start()) {
-            SandboxServer a = servers.primary();
-            SandboxServer b = servers.server("replica1");
-            SandboxServer c = servers.server("replica2");
-            createTable(a);
-            insert(a, 5);
-            servers.awaitCaughtUp(PATIENCE);
-            a.stop();
-            copy(a.dataFolder(), backup);
-            a.start();
-            a.execute("SET GLOBAL read_only = 0");
-            insert(a, 30);
+            SandboxServer restored = servers.primary();
+            SandboxServer secondPrimary = servers.server("replica1");
+            SandboxServer complete = servers.server("replica2");
+            createTable(restored);
+            insert(restored, 5);
+            servers.awaitCaughtUp(TIMEOUT);
+            restored.stop();
+            copy(restored.dataFolder(), backup);
+            restored.start();
+            restored.execute("SET GLOBAL read_only = 0");
+            insert(restored, 30);
             servers.replicas().forEach(replica -> replica.replication().reconnect());
-            servers.awaitCaughtUp(PATIENCE);
-            a.kill();
-            b.replication().reset();
-            b.execute("SET GLOBAL read_only = 0");
-            c.replication().follow(b, ReplicationLink.standard());
-            insert(b, laterRows);
-            empty(a.dataFolder());
-            copy(backup, a.dataFolder());
-            a.start();
-            a.execute("SET GLOBAL read_only = 1");
+            servers.awaitCaughtUp(TIMEOUT);
+            restored.kill();
+            secondPrimary.replication().reset();
+            secondPrimary.execute("SET GLOBAL read_only = 0");
+            complete.replication().follow(secondPrimary, ReplicationLink.standard());
+            insert(secondPrimary, laterRows);
+            deleteContents(restored.dataFolder());
+            copy(backup, restored.dataFolder());
+            restored.start();
+            restored.execute("SET GLOBAL read_only = 1");
             if (version.isMariaDb()) {
-                a.execute("SET GLOBAL gtid_slave_pos = @@GLOBAL.gtid_binlog_pos");
+                restored.execute("SET GLOBAL gtid_slave_pos = @@GLOBAL.gtid_binlog_pos");
             }
-            a.replication().follow(b, ReplicationLink.standard());
-            SandboxTopology.awaitCaughtUp(c, b, PATIENCE);
-            awaitSameCoordinates(a, c);
-            assertThat(rows(a)).isEqualTo(5 + laterRows);
+            restored.replication().follow(secondPrimary, ReplicationLink.standard());
+            SandboxTopology.awaitCaughtUp(complete, secondPrimary, TIMEOUT);
+            awaitSameCoordinates(restored, complete);
+            assertThat(rows(restored)).isEqualTo(5 + laterRows);
 
-            Topology topology = recovery.probe(b, a, c);
-            RecoveryRecord.Result result = recovery.failOver(b, topology);
+            Topology topology = recovery.probe(secondPrimary, restored, complete);
+            RecoveryRecord.Result result = recovery.failOver(secondPrimary, topology);
 
-            assertThat(result.successor()).contains(c.key());
-            assertThat(rows(c)).isEqualTo(35 + laterRows);
-            assertThat(gap(a, topology))
+            assertThat(result.successor()).contains(complete.key());
+            assertThat(rows(complete)).isEqualTo(35 + laterRows);
+            assertThat(gap(restored, topology))
                     .hasValueSatisfying(gap -> assertThat(gap.kind())
                             .isEqualTo(
                                     version.isMariaDb()
                                             ? ReplicationGap.Kind.OWN_SERVER_ID
                                             : ReplicationGap.Kind.SKIPPED));
-            assertThat(gap(c, topology)).isEmpty();
+            assertThat(gap(complete, topology)).isEmpty();
         }
     }
 
     @Tag("long")
     @ParameterizedTest
     @CsvSource({"MARIADB_11_4, 5", "MARIADB_10_11, 5", "MYSQL_5_7, 0"})
-    void norOnOtherVersions(ServerDistribution version, int laterRows, @TempDir Path backup) throws Exception {
+    void aRestoredPrimaryThatSkippedItsOwnEventsIsNotPromotedOnOtherVersions(
+            ServerDistribution version, int laterRows, @TempDir Path backup) throws Exception {
         aRestoredPrimaryThatSkippedItsOwnEventsIsNotPromoted(version, laterRows, backup);
     }
 
     @Test
-    void anApplierThatWaitsForSemiSyncGivesWayAndStillFollows() throws Exception {
+    void aReplicaWhoseApplierWaitsForSemiSyncIsRepointedButNotPromoted() throws Exception {
         failOverWithWaitingApplier(ServerDistribution.MARIADB_11_4);
     }
 
@@ -108,19 +109,21 @@ class CompleteSuccessorIT {
     @ParameterizedTest
     @EnumSource(names = "MYSQL_8_4")
     void failOverWithWaitingApplier(ServerDistribution version) throws Exception {
-        String side = version.isMariaDb() ? "rpl_semi_sync_master" : "rpl_semi_sync_source";
+        String variablePrefix = version.isMariaDb() ? "rpl_semi_sync_master" : "rpl_semi_sync_source";
         String[] plugins = version.isMariaDb() ? new String[0] : new String[] {"plugin-load-add=semisync_source.so"};
         try (SandboxTopology servers =
                 TestServers.topology(version).with(plugins).replicas(2).start()) {
             SandboxServer stuck = servers.server("replica1");
             SandboxServer complete = servers.server("replica2");
             createTable(servers.primary());
-            servers.awaitCaughtUp(PATIENCE);
-            stuck.execute("SET GLOBAL " + side + "_timeout = 3600000", "SET GLOBAL " + side + "_enabled = ON");
+            servers.awaitCaughtUp(TIMEOUT);
+            stuck.execute(
+                    "SET GLOBAL " + variablePrefix + "_timeout = 3600000",
+                    "SET GLOBAL " + variablePrefix + "_enabled = ON");
             insert(servers.primary(), 21);
-            SandboxTopology.awaitCaughtUp(complete, servers.primary(), PATIENCE);
+            SandboxTopology.awaitCaughtUp(complete, servers.primary(), TIMEOUT);
             Awaitility.await()
-                    .atMost(PATIENCE)
+                    .atMost(TIMEOUT)
                     .until(() -> stuck.queryOne("SELECT id FROM information_schema.processlist"
                                     + " WHERE state LIKE 'Waiting for semi-sync ACK%'")
                             .isPresent());
@@ -131,24 +134,24 @@ class CompleteSuccessorIT {
             assertThat(result.successor()).contains(complete.key());
             assertThat(result.lostReplicas()).isEmpty();
             insert(complete, 1);
-            Awaitility.await().atMost(PATIENCE).until(() -> rows(stuck) == 22);
+            Awaitility.await().atMost(TIMEOUT).until(() -> rows(stuck) == 22);
         }
     }
 
     /** No lock explains the stall, so only the lack of progress reveals it. */
     @Test
-    void aCatchUpWithoutProgressGivesWay() throws Exception {
+    void promotesAnotherReplicaIfTheCandidateMakesNoProgress() throws Exception {
         try (SandboxTopology servers = TestServers.topology(ServerDistribution.MARIADB_11_4)
                 .replicas(2)
                 .start()) {
             SandboxServer stuck = servers.server("replica1");
             SandboxServer complete = servers.server("replica2");
             createTable(servers.primary());
-            servers.awaitCaughtUp(PATIENCE);
+            servers.awaitCaughtUp(TIMEOUT);
             stuck.execute(
                     "SET GLOBAL binlog_commit_wait_count = 100", "SET GLOBAL binlog_commit_wait_usec = 3600000000");
             insert(servers.primary(), 3);
-            SandboxTopology.awaitCaughtUp(complete, servers.primary(), PATIENCE);
+            SandboxTopology.awaitCaughtUp(complete, servers.primary(), TIMEOUT);
 
             RecoveryRecord.Result result =
                     recovery.failOver(servers.primary(), recovery.probe(servers.primary(), stuck, complete));
@@ -166,20 +169,20 @@ class CompleteSuccessorIT {
     /** The candidate is already repointed to its donor when it stalls. */
     @Tag("long")
     @Test
-    void aStalledCatchUpFromADonorGivesWayToTheDonor() throws Exception {
+    void promotesTheDonorIfTheCandidatesCatchUpStalls() throws Exception {
         try (SandboxTopology servers =
                 TestServers.topology(ServerDistribution.MYSQL_8_4).replicas(2).start()) {
             SandboxServer stuck = servers.server("replica1");
             SandboxServer donor = servers.server("replica2");
             createTable(servers.primary());
-            servers.awaitCaughtUp(PATIENCE);
+            servers.awaitCaughtUp(TIMEOUT);
             Topology probed = recovery.probe(servers.primary(), stuck, donor);
             stuck.execute("STOP REPLICA IO_THREAD");
             insert(servers.primary(), 3);
-            SandboxTopology.awaitCaughtUp(donor, servers.primary(), PATIENCE);
+            SandboxTopology.awaitCaughtUp(donor, servers.primary(), TIMEOUT);
             // Row locks are invisible until the applier waits for them.
-            try (Connection holder = stuck.connect();
-                    Statement statement = holder.createStatement()) {
+            try (Connection lockHolder = stuck.connect();
+                    Statement statement = lockHolder.createStatement()) {
                 statement.execute("BEGIN");
                 statement.execute("SELECT * FROM work.t FOR SHARE");
 
@@ -187,7 +190,7 @@ class CompleteSuccessorIT {
                         .contains(donor.key());
             }
             insert(donor, 1);
-            Awaitility.await().atMost(PATIENCE).until(() -> rows(stuck) == 4);
+            Awaitility.await().atMost(TIMEOUT).until(() -> rows(stuck) == 4);
         }
     }
 
@@ -199,23 +202,23 @@ class CompleteSuccessorIT {
             SandboxServer chosen = servers.server("replica1");
             SandboxServer complete = servers.server("replica2");
             createTable(servers.primary());
-            servers.awaitCaughtUp(PATIENCE);
-            String earlier = chosen.replication().position();
+            servers.awaitCaughtUp(TIMEOUT);
+            String earlierPosition = chosen.replication().position();
             insert(servers.primary(), 3);
-            servers.awaitCaughtUp(PATIENCE);
-            recovery.at(
+            servers.awaitCaughtUp(TIMEOUT);
+            recovery.onHook(
                     HookPoint.FENCING,
                     () -> chosen.execute(
                             "STOP SLAVE",
                             "DELETE FROM work.t",
                             "RESET MASTER",
-                            "SET GLOBAL gtid_slave_pos = '" + earlier + "'"));
+                            "SET GLOBAL gtid_slave_pos = '" + earlierPosition + "'"));
 
             RecoveryRecord.Result result =
                     recovery.failOver(servers.primary(), recovery.probe(servers.primary(), chosen, complete));
 
             assertThat(result.successor()).contains(complete.key());
-            Awaitility.await().atMost(PATIENCE).until(() -> rows(chosen) == 3);
+            Awaitility.await().atMost(TIMEOUT).until(() -> rows(chosen) == 3);
         }
     }
 
@@ -223,14 +226,14 @@ class CompleteSuccessorIT {
         return ReplicationGaps.of(topology.member(server.key()).orElseThrow(), topology);
     }
 
-    private static void awaitSameCoordinates(SandboxServer one, SandboxServer other) {
+    private static void awaitSameCoordinates(SandboxServer first, SandboxServer second) {
         String column =
-                one.distribution() == ServerDistribution.MYSQL_8_4 ? "Exec_Source_Log_Pos" : "Exec_Master_Log_Pos";
+                first.distribution() == ServerDistribution.MYSQL_8_4 ? "Exec_Source_Log_Pos" : "Exec_Master_Log_Pos";
         Awaitility.await()
-                .atMost(PATIENCE)
-                .until(() -> one.replication()
+                .atMost(TIMEOUT)
+                .until(() -> first.replication()
                         .status(column)
-                        .equals(other.replication().status(column)));
+                        .equals(second.replication().status(column)));
     }
 
     private static void createTable(SandboxServer primary) {
@@ -249,7 +252,7 @@ class CompleteSuccessorIT {
     }
 
     private static void copy(Path from, Path to) throws IOException {
-        for (Path path : tree(from)) {
+        for (Path path : listRecursively(from)) {
             Path target = to.resolve(from.relativize(path));
             if (Files.isDirectory(path)) {
                 Files.createDirectories(target);
@@ -259,15 +262,17 @@ class CompleteSuccessorIT {
         }
     }
 
-    private static void empty(Path folder) throws IOException {
-        for (Path path : tree(folder).stream().sorted(Comparator.reverseOrder()).toList()) {
+    private static void deleteContents(Path folder) throws IOException {
+        for (Path path : listRecursively(folder).stream()
+                .sorted(Comparator.reverseOrder())
+                .toList()) {
             if (!path.equals(folder)) {
                 Files.delete(path);
             }
         }
     }
 
-    private static List<Path> tree(Path folder) throws IOException {
+    private static List<Path> listRecursively(Path folder) throws IOException {
         try (Stream<Path> paths = Files.walk(folder)) {
             return paths.toList();
         }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class FailedServerPingIT {
 
     @Test
-    void aDistantPrimaryThatAnswersIsSeen() {
+    void aPrimaryWithHighLatencyCountsAsReachableUntilItsNetworkStalls() {
         SandboxServer server = TestServers.shared(ServerDistribution.MYSQL_8_0);
         ServerGateways gateways = new JdbcServerGateways(
                 MySqlSettings.withAccount("quorate", Secret.of("quorate")), InstantSource.system());

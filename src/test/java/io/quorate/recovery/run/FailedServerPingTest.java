@@ -13,12 +13,12 @@ import org.junit.jupiter.api.Test;
 class FailedServerPingTest {
     @Test
     void aPingThatWaitsForAThreadDoesNotCountAsUnanswered() {
-        ServerGateway alive = (ServerGateway) java.lang.reflect.Proxy.newProxyInstance(
+        ServerGateway respondingGateway = (ServerGateway) java.lang.reflect.Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {ServerGateway.class},
                 (proxy, method, arguments) -> Optional.empty());
         FailedServerPing failedServer = new FailedServerPing(
-                alive,
+                respondingGateway,
                 new ThreadTasks(CompletableFuture.delayedExecutor(700, TimeUnit.MILLISECONDS), InstantSource.system()));
 
         assertThat(failedServer.isReachable()).isTrue();

@@ -27,30 +27,31 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Evidence that is too old, transactions that cannot be copied, and replicas that stop replying. */
 class FailoverSafetyTest {
-    private static final ExecutorService BLOCKING = Executors.newCachedThreadPool();
+    private static final ExecutorService EXECUTOR = Executors.newCachedThreadPool();
     private static final String TWO_REPLICAS = "db1 primary refused\n+ db2 io-error\n+ db3 io-error";
 
     @AfterAll
     static void stop() {
-        BLOCKING.shutdownNow();
+        EXECUTOR.shutdownNow();
     }
 
     @ParameterizedTest
     @CsvSource({"filtered", "no-log-updates", "delay=1h gtid=1-100 retrieved=1-1000"})
-    void leavingTransactionsOnAReplicaIsNoSuccessAndKeepsItsRelayLogs(String holder) {
-        Incident incident = incident("db1 primary refused\n+ db2 io-error " + holder + "\n+ db3 io-error gtid=1-970");
-        incident.servers.server("db2").holdApplying();
+    void failsAndKeepsTheRelayLogsIfAReplicasTransactionsCannotBeCopied(String replicaAttributes) {
+        Incident incident =
+                incident("db1 primary refused\n+ db2 io-error " + replicaAttributes + "\n+ db3 io-error gtid=1-970");
+        incident.servers.server("db2").pauseApplier();
 
         RecoveryRecord.Result result = result(incident.recover());
 
         assertThat(result.successor()).contains(Topologies.key("db3"));
         assertThat(result.isSuccessful()).isFalse();
-        assertThat(incident.points).contains(HookPoint.POST_PRIMARY_FAILOVER);
+        assertThat(incident.hookPointsRun).contains(HookPoint.POST_PRIMARY_FAILOVER);
         assertThat(incident.servers.server("db2").calls()).noneMatch(call -> call.startsWith("changeSource"));
     }
 
     @Test
-    void leavingACommitThatSemiSyncNeverAcknowledgedIsASuccess() {
+    void succeedsIfOnlyACommitWithoutASemiSyncAcknowledgementIsLost() {
         Incident incident = incident("db1 primary refused semi-sync-active semi-sync-timeout=1h clients=1\n"
                 + "+ db2 io-error filtered\n+ db3 io-error semi-sync-replica gtid=1-999");
 
@@ -59,17 +60,17 @@ class FailoverSafetyTest {
 
     @ParameterizedTest
     @CsvSource({"true, true", "true, false", "false, true", "false, false"})
-    void anErrorFromBeforeTheFailureIsConfirmedByANewAttempt(boolean isPrimaryAlive, boolean isErrorDated) {
+    void reconnectsAReplicaToConfirmAnErrorThatMayPredateTheFailure(boolean isPrimaryAlive, boolean isErrorAgeKnown) {
         Incident incident = incident(TWO_REPLICAS);
         FakeServer primary = incident.servers.server("db1");
         if (isPrimaryAlive) {
-            primary.comeUp();
+            primary.makeReachable();
             List.of("ping", "probe", "setReadOnly").forEach(call -> primary.failOn(call, ProbeFailure.Kind.REFUSED));
         }
         for (String replica : List.of("db2", "db3")) {
             incident.servers.server(replica).stayDisconnected();
             incident.servers.server(replica).ioErrorAge =
-                    Optional.of(Duration.ofHours(1)).filter(age -> isErrorDated);
+                    Optional.of(Duration.ofHours(1)).filter(age -> isErrorAgeKnown);
         }
 
         RecoveryRecord.Result result = result(incident.recover(RecoveryRequest.automatic(
@@ -78,15 +79,15 @@ class FailoverSafetyTest {
                 Optional.of(RecoveryKind.PRIMARY),
                 Topologies.parse(TWO_REPLICAS, Instant.now()))));
 
-        assertThat(incident.servers.writableAndUp()).isOne();
+        assertThat(incident.servers.countWritableReachableServers()).isOne();
         assertThat(result.successor().isEmpty()).isEqualTo(isPrimaryAlive);
     }
 
     @Test
-    void aSilentStatusQueryIsNotAwaitedUntilTheStatementLimit() {
+    void promotesBeforeTheStatementTimeoutIfAReplicasStatusQueryHangs() {
         Incident incident = incident(TWO_REPLICAS);
         incident.servers.server("db2").failOn("readStatus", ProbeFailure.Kind.TIMEOUT);
-        incident.servers.server("db2").silence = Optional.of(Duration.ofSeconds(4));
+        incident.servers.server("db2").replyWaitTime = Optional.of(Duration.ofSeconds(4));
 
         incident.start(incident.automatic());
 
@@ -103,10 +104,12 @@ class FailoverSafetyTest {
         "filtered, false, true, db3",
         "filtered, false, false, db1"
     })
-    void intermediateRecoveryFollowsTheLastResortPolicy(String flaw, boolean prevents, boolean allows, String source) {
+    void intermediateRecoveryFollowsTheLastResortPolicy(
+            String defect, boolean preventsLastResort, boolean allowsFiltered, String source) {
         assertThat(sourceOfDb4(
-                        "  + db3 io-error " + flaw + "\n  + db4 io-error rule=must_not " + flaw.replace("errant=1", ""),
-                        new LastResort(prevents, allows)))
+                        "  + db3 io-error " + defect + "\n  + db4 io-error rule=must_not "
+                                + defect.replace("errant=1", ""),
+                        new LastResort(preventsLastResort, allowsFiltered)))
                 .isEqualTo(source);
     }
 
@@ -117,14 +120,15 @@ class FailoverSafetyTest {
         "binlog-filter=x, false, false, db1",
         "tag=incomplete-data, false, true, db3"
     })
-    void theSamePolicyAppliesToSiblings(String flaw, boolean prevents, boolean allows, String source) {
-        assertThat(sourceOfDb4("  + db4 io-error\n+ db3 " + flaw, new LastResort(prevents, allows)))
+    void intermediateRecoveryAppliesTheLastResortPolicyToSiblings(
+            String defect, boolean preventsLastResort, boolean allowsFiltered, String source) {
+        assertThat(sourceOfDb4("  + db4 io-error\n+ db3 " + defect, new LastResort(preventsLastResort, allowsFiltered)))
                 .isEqualTo(source);
     }
 
     private static String sourceOfDb4(String servers, LastResort lastResort) {
         Incident incident = incident("db1 primary\n+ db2 refused\n" + servers)
-                .of(RecoveryKind.INTERMEDIATE_SOURCE, "DeadIntermediateMaster", "db2");
+                .withFailure(RecoveryKind.INTERMEDIATE_SOURCE, "DeadIntermediateMaster", "db2");
         incident.policy = RecoveryPolicy.DEFAULT
                 .with(RecoveryPolicy.Scope.DEFAULT.withIntermediateSources(ClusterFilter.ALL))
                 .with(RecoveryPolicy.Constraints.NONE.with(lastResort));
@@ -132,7 +136,7 @@ class FailoverSafetyTest {
         return incident.servers.server("db4").source().orElseThrow().host();
     }
 
-    private static Incident incident(String drawing) {
-        return new Incident(BLOCKING, drawing);
+    private static Incident incident(String topologyText) {
+        return new Incident(EXECUTOR, topologyText);
     }
 }

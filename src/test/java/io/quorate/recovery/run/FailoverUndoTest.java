@@ -39,8 +39,8 @@ class FailoverUndoTest {
 
     @Test
     void aShutdownBeforeTheUndoLeavesTheRecoveryOpen() {
-        incident.meanwhile.put(HookPoint.FENCING, () -> {
-            server("db1").comeUp();
+        incident.duringHook.put(HookPoint.FENCING, () -> {
+            server("db1").makeReachable();
             incident.runner().stop();
         });
 
@@ -53,21 +53,21 @@ class FailoverUndoTest {
     /** This node must record no result, because the next leader would accept it and skip the undo. */
     @Test
     void theNextLeaderFinishesAnUndoThatLostTheLease() {
-        incident.hook(HookPoint.FENCING, "exit 1", Duration.ofSeconds(10));
-        incident.meanwhile.put(HookPoint.FENCING, incident.log::loseLeadership);
+        incident.withHook(HookPoint.FENCING, "exit 1", Duration.ofSeconds(10));
+        incident.duringHook.put(HookPoint.FENCING, incident.log::loseLeadership);
         assertThat(incident.recover()).isInstanceOf(RecoveryOutcome.Interrupted.class);
-        incident.meanwhile.clear();
-        int before = server("db3").calls().size();
+        incident.duringHook.clear();
+        int earlierCallCount = server("db3").calls().size();
 
         assertThat(result(resume()).successor()).isEmpty();
 
-        assertThat(server("db3").calls().stream().skip(before)).anyMatch(call -> call.startsWith("start"));
+        assertThat(server("db3").calls().stream().skip(earlierCallCount)).anyMatch(call -> call.startsWith("start"));
     }
 
     @Test
     void anInternalErrorBeforeThePromotionIsUndone() {
         useUnwritablePrimary();
-        incident.meanwhile.put(HookPoint.FENCING, FailoverUndoTest::throwInternalError);
+        incident.duringHook.put(HookPoint.FENCING, FailoverUndoTest::throwInternalError);
 
         assertThat(result(incident.recover()).isSuccessful()).isFalse();
 
@@ -86,7 +86,7 @@ class FailoverUndoTest {
     }
 
     @Test
-    void offlineModeIsNotEnabledIfItsRecordIsRefused() {
+    void offlineModeIsNotEnabledIfTheStatusChangeIsRejected() {
         useUnwritablePrimary();
         server("db1").before("setReadOnly", () -> {
             setStatus(ServerStatus.Event.FENCE);
@@ -96,7 +96,7 @@ class FailoverUndoTest {
 
         assertThat(result(incident.recover()).successor()).isEmpty();
 
-        assertThat(server("db1").calls()).doesNotContain("turnAway true");
+        assertThat(server("db1").calls()).doesNotContain("setOfflineMode true");
     }
 
     @Test
@@ -107,7 +107,7 @@ class FailoverUndoTest {
 
         assertThat(incident.recover()).isInstanceOf(RecoveryOutcome.Interrupted.class);
 
-        assertThat(server("db1").calls()).doesNotContain("turnAway true");
+        assertThat(server("db1").calls()).doesNotContain("setOfflineMode true");
     }
 
     /** Clients may have written to the published successor. */
@@ -117,8 +117,8 @@ class FailoverUndoTest {
         incident.log.propose(new RecoveryChange.MigrateServerStatuses(Topologies.NOW));
         server("db3").before("changeSource", incident.log::loseQuorum);
         incident.recover();
-        server("db2").die();
-        server("db3").die();
+        server("db2").makeUnreachable();
+        server("db3").makeUnreachable();
 
         assertThat(result(resume(incident.automatic().topology())).successor()).isEmpty();
 
@@ -129,8 +129,8 @@ class FailoverUndoTest {
     void aHalfPromotedCandidateStaysAParticipantAfterTheUndo() {
         server("db2").before("setReadOnly", incident.log::loseQuorum);
         incident.recover();
-        server("db2").die();
-        incident.hook(HookPoint.FENCING, "exit 1", Duration.ofSeconds(10));
+        server("db2").makeUnreachable();
+        incident.withHook(HookPoint.FENCING, "exit 1", Duration.ofSeconds(10));
 
         RecoveryRecord.Result result = result(resume());
 
@@ -146,28 +146,28 @@ class FailoverUndoTest {
                 + db2 io-error gtid=1-905
                 + db3 io-error gtid=1-905 rule=must_not
                 """);
-        incident.meanwhile.put(HookPoint.FENCING, incident.log::loseQuorum);
+        incident.duringHook.put(HookPoint.FENCING, incident.log::loseQuorum);
         incident.recover();
-        server("db2").die();
+        server("db2").makeUnreachable();
         if (isPrimaryBack) {
-            server("db1").comeUp();
+            server("db1").makeReachable();
         }
         Topology withoutCandidate = Topologies.parse("""
                 db1 primary refused gtid=1-905
                 + db2 refused gtid=1-905
                 + db3 io-error gtid=1-905 rule=must_not
                 """);
-        int before = server("db3").calls().size();
+        int earlierCallCount = server("db3").calls().size();
 
         assertThat(result(resume(withoutCandidate)).successor()).isEmpty();
 
-        assertThat(server("db3").calls().stream().skip(before)).anyMatch(call -> call.startsWith("start"));
+        assertThat(server("db3").calls().stream().skip(earlierCallCount)).anyMatch(call -> call.startsWith("start"));
     }
 
     @Test
     void anotherReplicaIsPromotedIfAResumedPromotionGetsNoReply() {
         interruptAfterTheReset();
-        server("db2").before("setReadOnly", server("db2")::die);
+        server("db2").before("setReadOnly", server("db2")::makeUnreachable);
 
         RecoveryRecord.Result result = result(resume());
 
@@ -180,13 +180,13 @@ class FailoverUndoTest {
     void theReplicasAreRestartedIfAResumedPromotionIsRejected() {
         interruptAfterTheReset();
         server("db2").failOn("setReadOnly", ProbeFailure.Kind.ACCESS_DENIED);
-        int before = server("db3").calls().size();
+        int earlierCallCount = server("db3").calls().size();
 
         RecoveryRecord.Result result = result(resume());
 
         assertThat(result.successor()).isEmpty();
         assertThat(result.participants()).contains(key("db2"));
-        assertThat(server("db3").calls().stream().skip(before)).anyMatch(call -> call.startsWith("start"));
+        assertThat(server("db3").calls().stream().skip(earlierCallCount)).anyMatch(call -> call.startsWith("start"));
     }
 
     private void interruptAfterTheReset() {
@@ -204,7 +204,7 @@ class FailoverUndoTest {
                 db1 primary gtid=1-905
                 + db2 gtid=1-905
                 + db3 gtid=1-900
-                """).of(RecoveryKind.PRIMARY, "MasterCannotWrite", "db1");
+                """).withFailure(RecoveryKind.PRIMARY, "MasterCannotWrite", "db1");
     }
 
     private void setStatus(ServerStatus.Event event) {
@@ -212,12 +212,12 @@ class FailoverUndoTest {
     }
 
     private RecoveryOutcome resume() {
-        return resume(incident.servers.observed("db1:3306", Topologies.NOW));
+        return resume(incident.servers.observedTopology("db1:3306", Topologies.NOW));
     }
 
-    private RecoveryOutcome resume(Topology seen) {
-        incident.log.lead(9);
-        return incident.recover(RecoveryRequest.resuming("uid-2", incident.record(), seen));
+    private RecoveryOutcome resume(Topology topology) {
+        incident.log.becomeLeader(9);
+        return incident.recover(RecoveryRequest.resuming("uid-2", incident.record(), topology));
     }
 
     private FakeServer server(String name) {

@@ -42,14 +42,14 @@ public final class Incident {
 
     public static final String UID = "uid-1";
     private static final String HOOK_SET = "billing";
-    private static final Duration AT_MOST = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     public final FakeServers servers;
     public final FakeLog log = new FakeLog("n1", 7);
-    public final Map<HookPoint, HookContext> told = Collections.synchronizedMap(new EnumMap<>(HookPoint.class));
-    public final List<HookPoint> points = Collections.synchronizedList(new ArrayList<>());
+    public final Map<HookPoint, HookContext> hookContexts = Collections.synchronizedMap(new EnumMap<>(HookPoint.class));
+    public final List<HookPoint> hookPointsRun = Collections.synchronizedList(new ArrayList<>());
     /** An action to run at each hook point, just before the hooks. */
-    public final Map<HookPoint, Runnable> meanwhile = new EnumMap<>(HookPoint.class);
+    public final Map<HookPoint, Runnable> duringHook = new EnumMap<>(HookPoint.class);
 
     public RecoveryPolicy policy =
             RecoveryPolicy.DEFAULT.with(RecoveryPolicy.Scope.DEFAULT.withPrimaries(ClusterFilter.ALL));
@@ -57,7 +57,7 @@ public final class Incident {
     public String clusterDomain = "";
     String alias = "orders";
     volatile Optional<String> refutation = Optional.empty();
-    private final ExecutorService blocking;
+    private final ExecutorService executor;
     private final Topology topology;
     private volatile Optional<RecoveryRunner> runner = Optional.empty();
     private CompletionStage<RecoveryOutcome> outcome = new CompletableFuture<>();
@@ -65,22 +65,22 @@ public final class Incident {
     private String analysis = "DeadMaster";
     private RecoveryKind kind = RecoveryKind.PRIMARY;
 
-    public Incident(ExecutorService blocking, String drawing) {
-        this.blocking = blocking;
-        this.topology = Topologies.parse(drawing);
+    public Incident(ExecutorService executor, String topologyText) {
+        this.executor = executor;
+        this.topology = Topologies.parse(topologyText);
         this.failed = InstanceKey.parse(topology.name()).orElseThrow();
         this.servers = FakeServers.of(topology);
     }
 
     /** Replaces all hooks with this one command. */
-    public Incident hook(HookPoint point, String command, Duration timeout) {
+    public Incident withHook(HookPoint point, String command, Duration timeout) {
         hooks = HookSettings.of(Map.of(point, List.of(command)), "bash", timeout, Set.of());
         return this;
     }
 
     /** Replaces the default failure, which is {@code DeadMaster} of the first server. */
-    Incident of(RecoveryKind what, String code, String server) {
-        kind = what;
+    Incident withFailure(RecoveryKind recoveryKind, String code, String server) {
+        kind = recoveryKind;
         analysis = code;
         failed = Topologies.key(server);
         return this;
@@ -122,12 +122,12 @@ public final class Incident {
 
     public RecoveryOutcome await() {
         return outcome.toCompletableFuture()
-                .orTimeout(AT_MOST.toSeconds(), TimeUnit.SECONDS)
+                .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .join();
     }
 
     public void start(RecoveryRequest request) {
-        runner = Optional.of(runnerOf(surroundings()));
+        runner = Optional.of(runnerOf(services()));
         outcome = runner().start(request);
     }
 
@@ -143,33 +143,33 @@ public final class Incident {
         });
     }
 
-    public RecoveryServices surroundings() {
+    public RecoveryServices services() {
         HookRunner hookRunner = HookRunner.of(hooks);
-        RecoveryServices.Hooks recorded = (point, values, listener) -> {
+        RecoveryServices.Hooks recordingHooks = (point, values, listener) -> {
             if (values instanceof HookContext context) {
-                told.put(point, context);
+                hookContexts.put(point, context);
             }
-            points.add(point);
-            meanwhile.getOrDefault(point, () -> {}).run();
+            hookPointsRun.add(point);
+            duringHook.getOrDefault(point, () -> {}).run();
             return hookRunner.run(point, values, listener);
         };
         return new RecoveryServices(
                 "n1",
                 log,
                 servers,
-                new InSets(recorded),
+                new NamedSetHooks(recordingHooks),
                 Policies.uniform(ConfiguredPolicy.DEFAULT
                         .forCluster(Map.of("hookSet", HOOK_SET))
                         .with(policy)),
                 "mysql/master",
-                new ThreadTasks(blocking, InstantSource.system()),
-                blocking,
+                new ThreadTasks(executor, InstantSource.system()),
+                executor,
                 new RecoveryActivity(),
                 failure -> refutation);
     }
 
     /** Hooks that belong to one named hook set. Running them without selecting that set fails the test. */
-    private record InSets(RecoveryServices.Hooks ofSet) implements RecoveryServices.Hooks {
+    private record NamedSetHooks(RecoveryServices.Hooks ofSet) implements RecoveryServices.Hooks {
 
         @Override
         public HookResult run(HookPoint point, HookValues values, Consumer<HookEvent> listener) {
@@ -183,18 +183,18 @@ public final class Incident {
     }
 
     /** The result of a completed recovery. Fails the test for any other outcome. */
-    public static RecoveryRecord.Result result(RecoveryOutcome ended) {
-        if (ended instanceof RecoveryOutcome.Completed completed) {
+    public static RecoveryRecord.Result result(RecoveryOutcome recoveryOutcome) {
+        if (recoveryOutcome instanceof RecoveryOutcome.Completed completed) {
             return completed.result();
         }
-        throw new AssertionError("not completed: " + ended);
+        throw new AssertionError("not completed: " + recoveryOutcome);
     }
 
     public RecoveryRecord record() {
         return log.state().recoveries().recovery(UID).orElseThrow();
     }
 
-    public List<String> steps() {
+    public List<String> timeline() {
         return log.steps(UID);
     }
 }

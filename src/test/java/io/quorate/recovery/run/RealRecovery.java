@@ -39,15 +39,15 @@ import java.util.concurrent.TimeUnit;
 /** Probes real servers and runs one failover on them, without a node. */
 final class RealRecovery implements AutoCloseable {
 
-    static final Duration PATIENCE = Duration.ofSeconds(90);
+    static final Duration TIMEOUT = Duration.ofSeconds(90);
 
-    private final ExecutorService blocking = Executors.newCachedThreadPool();
+    private final ExecutorService executor = Executors.newCachedThreadPool();
     private final JdbcServerGateways gateways = new JdbcServerGateways(settings(), InstantSource.system());
     private final FakeLog log = new FakeLog("n1", 7);
     private final Map<HookPoint, Runnable> hooks = new ConcurrentHashMap<>();
 
     /** Runs the action when the recovery first reaches this point. */
-    void at(HookPoint point, Runnable action) {
+    void onHook(HookPoint point, Runnable action) {
         hooks.put(point, action);
     }
 
@@ -55,9 +55,10 @@ final class RealRecovery implements AutoCloseable {
     Topology probe(SandboxServer primary, SandboxServer preferred, SandboxServer other) throws ServerException {
         List<Observation> observations = new ArrayList<>();
         for (SandboxServer server : List.of(primary, preferred, other)) {
-            try (ServerGateway line = gateways.forOperations(server.key())) {
-                Instant began = Instant.now();
-                observations.add(Observation.unprobed(server.key()).succeeded(line.probe(), began, Instant.now()));
+            try (ServerGateway gateway = gateways.forOperations(server.key())) {
+                Instant startedAt = Instant.now();
+                observations.add(
+                        Observation.unprobed(server.key()).succeeded(gateway.probe(), startedAt, Instant.now()));
             }
         }
         Annotations prefer = new Annotations(
@@ -81,7 +82,8 @@ final class RealRecovery implements AutoCloseable {
                 probed.name(),
                 probed.members().stream()
                         .map(Member::observation)
-                        .map(seen -> seen.key().equals(failed) ? seen.failed(killed, now, now) : seen)
+                        .map(observation ->
+                                observation.key().equals(failed) ? observation.failed(killed, now, now) : observation)
                         .toList(),
                 key -> probed.member(key).orElseThrow().annotations());
         List<InstanceKey> replicas =
@@ -99,8 +101,8 @@ final class RealRecovery implements AutoCloseable {
                 Policies.uniform(
                         RecoveryPolicy.DEFAULT.with(RecoveryPolicy.Scope.DEFAULT.withPrimaries(ClusterFilter.ALL))),
                 "mysql/master",
-                new ThreadTasks(blocking, InstantSource.system()),
-                blocking,
+                new ThreadTasks(executor, InstantSource.system()),
+                executor,
                 new RecoveryActivity());
         RecoveryRequest request =
                 RecoveryRequest.automatic(Incident.UID, failure, Optional.of(RecoveryKind.PRIMARY), topology);
@@ -108,7 +110,7 @@ final class RealRecovery implements AutoCloseable {
             return Incident.result(Incident.runnerOf(services)
                     .start(request)
                     .toCompletableFuture()
-                    .orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                    .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                     .join());
         } finally {
             timeline().forEach(System.out::println);
@@ -121,7 +123,7 @@ final class RealRecovery implements AutoCloseable {
 
     @Override
     public void close() {
-        blocking.shutdownNow();
+        executor.shutdownNow();
     }
 
     /** All servers have the same host name, so instance keys keep the address that was used to connect. */

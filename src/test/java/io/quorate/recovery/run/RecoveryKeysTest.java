@@ -24,18 +24,18 @@ import org.junit.jupiter.api.Test;
 /** One scenario for each configuration key of a failover, on in-memory servers. */
 class RecoveryKeysTest {
 
-    private static final ExecutorService BLOCKING = Executors.newCachedThreadPool();
+    private static final ExecutorService EXECUTOR = Executors.newCachedThreadPool();
 
     @AfterAll
     static void stop() {
-        BLOCKING.shutdownNow();
+        EXECUTOR.shutdownNow();
     }
 
-    private static Incident incident(String drawing) {
-        return new Incident(BLOCKING, drawing);
+    private static Incident incident(String topologyText) {
+        return new Incident(EXECUTOR, topologyText);
     }
 
-    private static Incident lost(boolean areDetached, Duration downtime, Optional<Duration> postponeAbove) {
+    private static Incident withLostReplica(boolean areDetached, Duration downtime, Optional<Duration> postponeAbove) {
         Incident incident = incident("""
                 db1 primary refused
                 + db2 io-error gtid=1-905
@@ -62,7 +62,7 @@ class RecoveryKeysTest {
         assertThat(result(incident.recover()).successor()).contains(key("db2"));
         assertThat(incident.servers.server("db2").calls())
                 .containsSubsequence("start SQL", "awaitApplied", "reset", "setReadOnly false");
-        assertThat(incident.steps())
+        assertThat(incident.timeline())
                 .as("the timeline records the wait at its start and at its end")
                 .filteredOn(step -> step.contains("db2:3306: wait until its relay logs are applied (at most 86400 s)"))
                 .hasSize(2)
@@ -89,7 +89,7 @@ class RecoveryKeysTest {
                 + db3 io-error gtid=1-880
                 """);
         incident.policy = incident.policy.with(Constraints.NONE.withRelayLogs(RelayLogs.REFUSE));
-        incident.servers.server("db2").holdApplying();
+        incident.servers.server("db2").pauseApplier();
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.successor()).isEmpty();
         assertThat(result.lostReplicas()).isEmpty();
@@ -105,7 +105,7 @@ class RecoveryKeysTest {
                 """);
         incident.policy = incident.policy.with(Constraints.NONE.withLagLimit(Optional.of(Duration.ofMinutes(10))));
         assertThat(result(incident.recover()).successor()).contains(key("db3"));
-        assertThat(incident.steps())
+        assertThat(incident.timeline())
                 .anyMatch(step -> step.startsWith("db2:3306 is not promoted")
                         && step.contains("FailMasterPromotionOnLagMinutes"));
     }
@@ -138,27 +138,27 @@ class RecoveryKeysTest {
 
     @Test
     void detachLostReplicasAfterMasterFailoverDetachesThemOnlyWhenOn() {
-        Incident on = lost(true, Duration.ofHours(1), Optional.empty());
-        assertThat(result(on.recover()).lostReplicas()).containsExactly(key("db3"));
-        assertThat(on.steps()).anyMatch(step -> step.contains("db3:3306: detach it from db1:3306"));
-        Incident off = lost(false, Duration.ofHours(1), Optional.empty());
-        assertThat(result(off.recover()).lostReplicas()).containsExactly(key("db3"));
-        assertThat(off.steps()).noneMatch(step -> step.contains("detach"));
+        Incident detaching = withLostReplica(true, Duration.ofHours(1), Optional.empty());
+        assertThat(result(detaching.recover()).lostReplicas()).containsExactly(key("db3"));
+        assertThat(detaching.timeline()).anyMatch(step -> step.contains("db3:3306: detach it from db1:3306"));
+        Incident notDetaching = withLostReplica(false, Duration.ofHours(1), Optional.empty());
+        assertThat(result(notDetaching.recover()).lostReplicas()).containsExactly(key("db3"));
+        assertThat(notDetaching.timeline()).noneMatch(step -> step.contains("detach"));
     }
 
     @Test
-    void masterFailoverLostInstancesDowntimeMinutesIsTheLengthOfTheDowntimeAndZeroIsNone() {
-        Incident hour = lost(true, Duration.ofHours(1), Optional.empty());
-        hour.recover();
+    void masterFailoverLostInstancesDowntimeMinutesSetsTheDowntimeUnlessZero() {
+        Incident withDowntime = withLostReplica(true, Duration.ofHours(1), Optional.empty());
+        withDowntime.recover();
         for (String server : List.of("db1", "db3")) {
-            Downtime downtime =
-                    Objects.requireNonNull(hour.log.state().notes().downtimes().get(key(server)), server);
+            Downtime downtime = Objects.requireNonNull(
+                    withDowntime.log.state().notes().downtimes().get(key(server)), server);
             assertThat(Duration.between(downtime.begins(), downtime.ends())).isEqualTo(Duration.ofHours(1));
             assertThat(downtime.owner()).isEqualTo("me");
         }
-        Incident none = lost(true, Duration.ZERO, Optional.empty());
-        none.recover();
-        assertThat(none.log.state().notes().downtimes()).isEmpty();
+        Incident withoutDowntime = withLostReplica(true, Duration.ZERO, Optional.empty());
+        withoutDowntime.recover();
+        assertThat(withoutDowntime.log.state().notes().downtimes()).isEmpty();
     }
 
     @Test
@@ -172,9 +172,9 @@ class RecoveryKeysTest {
         incident.policy = incident.policy.with(
                 new LostServers(true, Duration.ZERO, "me", Duration.ofSeconds(5), Optional.of(Duration.ofMinutes(10))));
         assertThat(result(incident.recover()).lostReplicas()).isEmpty();
-        List<String> steps = incident.steps();
-        int late = index(steps, "db3:3306: replicate from db2:3306");
-        assertThat(index(steps, "db4:3306: verify replication")).isLessThan(late);
+        List<String> steps = incident.timeline();
+        int laggingReplicaStep = indexOfStep(steps, "db3:3306: replicate from db2:3306");
+        assertThat(indexOfStep(steps, "db4:3306: verify replication")).isLessThan(laggingReplicaStep);
     }
 
     @Test
@@ -188,10 +188,10 @@ class RecoveryKeysTest {
         assertThat(result(incident.recover()).successor()).contains(key("db2"));
         assertThat(incident.servers.server("db2").isWritable()).isFalse();
         assertThat(incident.servers.server("db3").source()).contains(key("db2"));
-        assertThat(incident.steps()).anyMatch(step -> step.contains("db2:3306: detach it from db1:3306"));
+        assertThat(incident.timeline()).anyMatch(step -> step.contains("db2:3306: detach it from db1:3306"));
     }
 
-    private static int index(List<String> steps, String part) {
+    private static int indexOfStep(List<String> steps, String part) {
         for (int i = 0; i < steps.size(); i++) {
             if (steps.get(i).contains(part)) {
                 return i;

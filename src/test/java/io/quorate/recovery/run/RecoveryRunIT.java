@@ -53,14 +53,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RecoveryRunIT {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    private final ExecutorService blocking = Executors.newCachedThreadPool();
+    private final ExecutorService executor = Executors.newCachedThreadPool();
     private final JdbcServerGateways gateways = new JdbcServerGateways(settings(), InstantSource.system());
 
     @AfterAll
     void stop() {
-        blocking.shutdownNow();
+        executor.shutdownNow();
     }
 
     /** Adds MySQL 8.4 to the versions of the whole-node tests, because the recovery's statements differ by version. */
@@ -71,21 +71,20 @@ class RecoveryRunIT {
 
     @ParameterizedTest
     @MethodSource("versions")
-    void keepsEveryTransactionThatAReplicaReceivedWhenThePrimaryIsKilledUnderWrites(ServerDistribution version)
-            throws Exception {
+    void keepsAllReceivedTransactionsWhenThePrimaryIsKilledUnderLoad(ServerDistribution version) throws Exception {
         try (SandboxTopology servers = TestServers.topology(version).replicas(3).start()) {
             prepareTable(servers);
             Topology topology = observe(servers);
-            try (Writer writer = Writer.on(servers.primary(), blocking)) {
+            try (Writer writer = Writer.start(servers.primary(), executor)) {
                 writer.awaitRows(200);
                 servers.primary().kill();
             }
-            List<GtidSet> received = received(servers.replicas());
+            List<GtidSet> received = receivedGtids(servers.replicas());
             RecoveryRecord.Result result = recover(topology, servers, Optional.empty(), "SIGKILL " + version);
-            SandboxServer successor = promoted(result, servers);
+            SandboxServer successor = promotedServer(result, servers);
             assertThat(result.lostReplicas()).isEmpty();
             assertThat(received).allMatch(set -> executed(successor).contains(set));
-            assertEveryoneFollows(successor, servers);
+            assertAllReplicasFollow(successor, servers);
         }
     }
 
@@ -95,38 +94,39 @@ class RecoveryRunIT {
             throws Exception {
         try (SandboxTopology servers = TestServers.topology(version).replicas(2).start()) {
             prepareTable(servers);
-            SandboxServer behind = servers.server("replica1");
-            behind.replication().stop();
+            SandboxServer laggingReplica = servers.server("replica1");
+            laggingReplica.replication().stop();
             servers.primary().execute("INSERT INTO work.t (who) VALUES ('late'), ('later')");
-            SandboxTopology.awaitCaughtUp(servers.server("replica2"), servers.primary(), PATIENCE);
-            behind.replication().start();
-            behind.replication().stop();
+            SandboxTopology.awaitCaughtUp(servers.server("replica2"), servers.primary(), TIMEOUT);
+            laggingReplica.replication().start();
+            laggingReplica.replication().stop();
             Topology topology = observe(servers);
             servers.primary().kill();
-            GtidSet most = executed(servers.server("replica2"));
-            RecoveryRecord.Result result = recover(topology, servers, Optional.of(behind.key()), "catch-up " + version);
-            assertThat(result.successor()).contains(behind.key());
-            assertThat(executed(behind).contains(most)).isTrue();
-            assertEveryoneFollows(behind, servers);
+            GtidSet mostAdvancedGtids = executed(servers.server("replica2"));
+            RecoveryRecord.Result result =
+                    recover(topology, servers, Optional.of(laggingReplica.key()), "catch-up " + version);
+            assertThat(result.successor()).contains(laggingReplica.key());
+            assertThat(executed(laggingReplica).contains(mostAdvancedGtids)).isTrue();
+            assertAllReplicasFollow(laggingReplica, servers);
         }
     }
 
     @ParameterizedTest
     @MethodSource("versions")
-    void neitherADelayedReplicaNorOneThatWasWrittenToIsPromoted(ServerDistribution version) throws Exception {
+    void promotesNeitherADelayedNorAnErrantReplica(ServerDistribution version) throws Exception {
         try (SandboxTopology servers = TestServers.topology(version)
                 .replica(ReplicaSpec.named("replica1"))
                 .replica(ReplicaSpec.named("delayed").delayedBy(Duration.ofHours(1)))
                 .replica(ReplicaSpec.named("written").with("read-only=OFF", "loose-super-read-only=OFF"))
                 .start()) {
             prepareTable(servers);
-            boolean hasOwnGtids = !version.isMariaDb();
-            if (hasOwnGtids) {
+            boolean hasErrantGtids = !version.isMariaDb();
+            if (hasErrantGtids) {
                 servers.server("written").execute("CREATE DATABASE errant");
             }
             servers.primary().execute("INSERT INTO work.t (who) VALUES ('last')");
-            SandboxTopology.awaitCaughtUp(servers.server("replica1"), servers.primary(), PATIENCE);
-            SandboxTopology.awaitCaughtUp(servers.server("written"), servers.primary(), PATIENCE);
+            SandboxTopology.awaitCaughtUp(servers.server("replica1"), servers.primary(), TIMEOUT);
+            SandboxTopology.awaitCaughtUp(servers.server("written"), servers.primary(), TIMEOUT);
             Topology topology = observe(servers);
             servers.primary().kill();
             RecoveryRecord.Result result =
@@ -134,7 +134,7 @@ class RecoveryRunIT {
             assertThat(result.successor())
                     .hasValueSatisfying(key -> assertThat(key)
                             .isNotEqualTo(servers.server("delayed").key()));
-            if (hasOwnGtids) {
+            if (hasErrantGtids) {
                 assertThat(result.successor())
                         .contains(servers.server("replica1").key());
             }
@@ -150,37 +150,38 @@ class RecoveryRunIT {
             prepareTable(servers);
             Topology topology = observe(servers);
             servers.primary().pause();
-            restartFetching(servers.replicas());
+            restartIoThreads(servers.replicas());
             RecoveryRecord.Result result = recover(topology, servers, Optional.empty(), "SIGSTOP " + version);
-            SandboxServer successor = promoted(result, servers);
-            assertEveryoneFollows(successor, servers);
+            SandboxServer successor = promotedServer(result, servers);
+            assertAllReplicasFollow(successor, servers);
             servers.primary().resume();
-            Awaitility.await().atMost(PATIENCE).until(servers.primary()::isSeenReadOnly);
+            Awaitility.await().atMost(TIMEOUT).until(servers.primary()::isSeenReadOnly);
         }
     }
 
     @ParameterizedTest
     @MethodSource("versions")
-    void aReplicaThatHangsAfterItsProbeIsLostAndDelaysNoOther(ServerDistribution version) throws Exception {
+    void aReplicaThatHangsAfterItsProbeIsLostWithoutBlockingTheFailover(ServerDistribution version) throws Exception {
         try (SandboxTopology servers = TestServers.topology(version).replicas(3).start()) {
             prepareTable(servers);
             Topology topology = observe(servers);
             SandboxServer hung = servers.server("replica1");
             servers.primary().kill();
             hung.pause();
-            Instant before = Instant.now();
+            Instant startedAt = Instant.now();
             RecoveryRecord.Result result = recover(topology, servers, Optional.empty(), "hung replica " + version);
-            assertThat(Duration.between(before, Instant.now())).isLessThan(Duration.ofSeconds(40));
+            assertThat(Duration.between(startedAt, Instant.now())).isLessThan(Duration.ofSeconds(40));
             assertThat(result.isSuccessful()).isTrue();
             assertThat(result.lostReplicas()).containsExactly(hung.key());
         }
     }
 
     /** Restarts the I/O threads, as an emergency reconnect does; the replicas report an error a second later. */
-    private void restartFetching(List<SandboxServer> replicas) throws ServerException {
+    private void restartIoThreads(List<SandboxServer> replicas) throws ServerException {
         for (SandboxServer replica : replicas) {
-            try (ServerGateway line = gateways.forOperations(replica.key())) {
-                assertThat(line.reconnectReplication("", Duration.ofSeconds(1))).isFalse();
+            try (ServerGateway gateway = gateways.forOperations(replica.key())) {
+                assertThat(gateway.reconnectReplication("", Duration.ofSeconds(1)))
+                        .isFalse();
             }
         }
     }
@@ -204,27 +205,27 @@ class RecoveryRunIT {
         FakeLog log = new FakeLog("n1", 7);
         RecoveryPolicy policy =
                 RecoveryPolicy.DEFAULT.with(RecoveryPolicy.Scope.DEFAULT.withPrimaries(ClusterFilter.ALL));
-        RecoveryServices with = new RecoveryServices(
+        RecoveryServices services = new RecoveryServices(
                 "n1",
                 log,
                 gateways,
                 (point, context, listener) -> HookResult.of(point, List.of()),
                 Policies.uniform(policy),
                 "mysql/master",
-                new ThreadTasks(blocking, InstantSource.system()),
-                blocking,
+                new ThreadTasks(executor, InstantSource.system()),
+                executor,
                 new RecoveryActivity());
-        RecoveryOutcome outcome = Incident.runnerOf(with)
+        RecoveryOutcome outcome = Incident.runnerOf(services)
                 .start(request)
                 .toCompletableFuture()
-                .orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .join();
         System.out.println("--- " + title);
         log.steps(Incident.UID).forEach(System.out::println);
         return Incident.result(outcome);
     }
 
-    private static SandboxServer promoted(RecoveryRecord.Result result, SandboxTopology servers) {
+    private static SandboxServer promotedServer(RecoveryRecord.Result result, SandboxTopology servers) {
         assertThat(result.errors()).isEmpty();
         return servers.replicas().stream()
                 .filter(s -> result.successor().equals(Optional.of(s.key())))
@@ -232,12 +233,12 @@ class RecoveryRunIT {
                 .orElseThrow();
     }
 
-    private static void assertEveryoneFollows(SandboxServer successor, SandboxTopology servers) {
+    private static void assertAllReplicasFollow(SandboxServer successor, SandboxTopology servers) {
         successor.execute("INSERT INTO work.t (who) VALUES ('after')");
         for (SandboxServer replica : servers.replicas()) {
             if (replica != successor && replica.replication().isRunning()) {
                 assertThat(replica.replication().source()).contains(successor.key());
-                SandboxTopology.awaitCaughtUp(replica, successor, PATIENCE);
+                SandboxTopology.awaitCaughtUp(replica, successor, TIMEOUT);
                 assertThat(replica.queryOne("SELECT COUNT(*) FROM work.t"))
                         .isEqualTo(successor.queryOne("SELECT COUNT(*) FROM work.t"));
                 assertThat(replica.queryOne("SELECT @@read_only")).contains("1");
@@ -254,7 +255,7 @@ class RecoveryRunIT {
                 .filter(replica -> replica.replication().isRunning())
                 .filter(replica -> replica.queryOne("SELECT @@read_only").isPresent())
                 .filter(RecoveryRunIT::isNotDelayed)
-                .forEach(replica -> SandboxTopology.awaitCaughtUp(replica, servers.primary(), PATIENCE));
+                .forEach(replica -> SandboxTopology.awaitCaughtUp(replica, servers.primary(), TIMEOUT));
     }
 
     private static boolean isNotDelayed(SandboxServer replica) {
@@ -289,16 +290,16 @@ class RecoveryRunIT {
     }
 
     private Instance probe(SandboxServer server) throws ServerException {
-        try (ServerGateway line = gateways.forProbing(server.key())) {
-            return line.probe();
+        try (ServerGateway gateway = gateways.forProbing(server.key())) {
+            return gateway.probe();
         }
     }
 
-    private List<GtidSet> received(List<SandboxServer> replicas) throws ServerException {
+    private List<GtidSet> receivedGtids(List<SandboxServer> replicas) throws ServerException {
         List<GtidSet> all = new ArrayList<>();
         for (SandboxServer replica : replicas) {
-            try (ServerGateway line = gateways.forOperations(replica.key())) {
-                ReplicationStatus status = line.readStatus();
+            try (ServerGateway gateway = gateways.forOperations(replica.key())) {
+                ReplicationStatus status = gateway.readStatus();
                 status.executed().ifPresent(all::add);
                 status.channels().forEach(c -> c.retrievedGtids().ifPresent(all::add));
             }
@@ -307,8 +308,8 @@ class RecoveryRunIT {
     }
 
     private GtidSet executed(SandboxServer server) {
-        try (ServerGateway line = gateways.forOperations(server.key())) {
-            return line.readStatus().executed().orElseThrow();
+        try (ServerGateway gateway = gateways.forOperations(server.key())) {
+            return gateway.readStatus().executed().orElseThrow();
         } catch (ServerException e) {
             throw new AssertionError(e);
         }

@@ -15,19 +15,19 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Other nodes refute the failure during a recovery; the leader itself still cannot reach the primary. */
 class RefutedFailureTest {
 
-    private static final ExecutorService BLOCKING = Executors.newCachedThreadPool();
+    private static final ExecutorService EXECUTOR = Executors.newCachedThreadPool();
 
-    private final Incident incident = new Incident(BLOCKING, "db1 primary refused\n+ db2 io-error\n+ db3 io-error");
+    private final Incident incident = new Incident(EXECUTOR, "db1 primary refused\n+ db2 io-error\n+ db3 io-error");
 
     @AfterAll
     static void stop() {
-        BLOCKING.shutdownNow();
+        EXECUTOR.shutdownNow();
     }
 
     @ParameterizedTest
     @EnumSource(names = {"PRE_FAILOVER", "FENCING"})
-    void noReplicaIsPromoted(HookPoint during) {
-        incident.meanwhile.put(during, () -> incident.refutation = Optional.of("the-votes"));
+    void noReplicaIsPromotedIfTheVotesRefuteTheFailureDuringAHook(HookPoint hookPoint) {
+        incident.duringHook.put(hookPoint, () -> incident.refutation = Optional.of("the-votes"));
         RecoveryRecord.Result result = Incident.result(incident.recover());
         assertThat(result.successor()).isEmpty();
         assertThat(result.errors()).anyMatch(error -> error.contains("the-votes"));

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** The recovery of a dead intermediate source, from its preconditions to the last hook, on in-memory servers. */
 class RelocationTest {
 
-    private static final String DRAWING = """
+    private static final String TOPOLOGY = """
             db1 primary
             + db2 refused
               + db4 io-error gtid=1-900
@@ -31,18 +31,18 @@ class RelocationTest {
             + db3
             """;
 
-    private static final ExecutorService BLOCKING = Executors.newCachedThreadPool();
+    private static final ExecutorService EXECUTOR = Executors.newCachedThreadPool();
 
     @AfterAll
     static void stop() {
-        BLOCKING.shutdownNow();
+        EXECUTOR.shutdownNow();
     }
 
-    private final Incident incident = incident(DRAWING);
+    private final Incident incident = incident(TOPOLOGY);
 
-    private static Incident incident(String drawing) {
-        Incident incident =
-                new Incident(BLOCKING, drawing).of(RecoveryKind.INTERMEDIATE_SOURCE, "DeadIntermediateMaster", "db2");
+    private static Incident incident(String topologyText) {
+        Incident incident = new Incident(EXECUTOR, topologyText)
+                .withFailure(RecoveryKind.INTERMEDIATE_SOURCE, "DeadIntermediateMaster", "db2");
         incident.policy =
                 RecoveryPolicy.DEFAULT.with(RecoveryPolicy.Scope.DEFAULT.withIntermediateSources(ClusterFilter.ALL));
         return incident;
@@ -52,10 +52,10 @@ class RelocationTest {
         return incident.servers.server(name);
     }
 
-    private void follows(Incident where, String replica, String source) {
-        FakeServer server = where.servers.server(replica);
-        assertThat(server.source()).as("%s", where.steps()).contains(key(source));
-        assertThat(server.isReplicating()).as("%s", where.steps()).isTrue();
+    private void assertReplicatesFrom(Incident incident, String replica, String source) {
+        FakeServer server = incident.servers.server(replica);
+        assertThat(server.source()).as("%s", incident.timeline()).contains(key(source));
+        assertThat(server.isReplicating()).as("%s", incident.timeline()).isTrue();
     }
 
     @Test
@@ -67,14 +67,14 @@ class RelocationTest {
         assertThat(result.lostReplicas()).isEmpty();
         assertThat(result.participants()).containsExactly(key("db4"), key("db5"), key("db6"));
         for (String replica : new String[] {"db4", "db5", "db6"}) {
-            follows(incident, replica, "db3");
+            assertReplicatesFrom(incident, replica, "db3");
         }
         assertThat(server("db1").calls()).containsOnly("probe", "readStatus");
-        assertThat(incident.steps())
+        assertThat(incident.timeline())
                 .contains(
                         "db4:3306, db5:3306, db6:3306 go below db3:3306: a sibling of db2:3306 in the same data center")
                 .anyMatch(step -> step.startsWith("3 of 3 replicas of db2:3306 have a new source, "));
-        assertThat(incident.log.kinds())
+        assertThat(incident.log.changeTypes())
                 .containsExactly(
                         "RegisterDetection",
                         "RegisterRecovery",
@@ -87,13 +87,13 @@ class RelocationTest {
     @Test
     void theIntermediateSourceHooksRunWithTheSuccessor() {
         incident.recover();
-        assertThat(incident.points)
+        assertThat(incident.hookPointsRun)
                 .containsExactly(
                         HookPoint.ON_FAILURE_DETECTION,
                         HookPoint.PRE_FAILOVER,
                         HookPoint.POST_INTERMEDIATE_FAILOVER,
                         HookPoint.POST_FAILOVER);
-        assertThat(incident.told)
+        assertThat(incident.hookContexts)
                 .hasEntrySatisfying(
                         HookPoint.POST_FAILOVER,
                         c -> assertThat(c.successor().map(s -> s.instance())).contains(key("db3")));
@@ -107,26 +107,26 @@ class RelocationTest {
                         Incident.UID,
                         "no filter for automatic recovery covers the cluster db1:3306, alias 'orders'"
                                 + " (RecoverIntermediateMasterClusterFilters)"));
-        follows(incident, "db4", "db2");
+        assertReplicatesFrom(incident, "db4", "db2");
     }
 
     @Test
     void aVetoChangesNoServer() {
-        incident.hook(HookPoint.PRE_FAILOVER, "exit 3", Duration.ofSeconds(10));
+        incident.withHook(HookPoint.PRE_FAILOVER, "exit 3", Duration.ofSeconds(10));
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.isSuccessful()).isFalse();
-        follows(incident, "db4", "db2");
-        assertThat(incident.points).endsWith(HookPoint.POST_UNSUCCESSFUL_FAILOVER);
+        assertReplicatesFrom(incident, "db4", "db2");
+        assertThat(incident.hookPointsRun).endsWith(HookPoint.POST_UNSUCCESSFUL_FAILOVER);
     }
 
     @Test
-    void nothingIsDoneIfTheServerIsBack() {
-        incident.meanwhile.put(HookPoint.PRE_FAILOVER, () -> server("db2").comeUp());
+    void movesNoReplicaIfTheFailedServerIsReachableAgain() {
+        incident.duringHook.put(HookPoint.PRE_FAILOVER, () -> server("db2").makeReachable());
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.isSuccessful()).isFalse();
         assertThat(result.participants()).isEmpty();
         assertThat(result.errors()).anyMatch(e -> e.startsWith("the server came back before anything was done"));
-        follows(incident, "db4", "db2");
+        assertReplicatesFrom(incident, "db4", "db2");
     }
 
     @Test
@@ -136,57 +136,59 @@ class RelocationTest {
         assertThat(result.isSuccessful()).isTrue();
         assertThat(result.lostReplicas()).containsExactly(key("db5"));
         assertThat(result.errors()).anyMatch(e -> e.contains("db5:3306"));
-        follows(incident, "db4", "db3");
-        follows(incident, "db6", "db3");
+        assertReplicatesFrom(incident, "db4", "db3");
+        assertReplicatesFrom(incident, "db6", "db3");
     }
 
     @Test
     void withoutASiblingAReplicaReplacesTheFailedServer() {
-        Incident alone = incident("""
+        Incident withoutSibling = incident("""
                 db1 primary
                 + db2 refused
                   + db4 io-error gtid=1-900
                   + db5 io-error gtid=1-905
                   + db6 io-error gtid=1-903
                 """);
-        RecoveryRecord.Result result = result(alone.recover());
+        RecoveryRecord.Result result = result(withoutSibling.recover());
         assertThat(result.successor()).contains(key("db5"));
-        follows(alone, "db5", "db1");
-        follows(alone, "db4", "db5");
-        follows(alone, "db6", "db5");
+        assertReplicatesFrom(withoutSibling, "db5", "db1");
+        assertReplicatesFrom(withoutSibling, "db4", "db5");
+        assertReplicatesFrom(withoutSibling, "db6", "db5");
     }
 
     @Test
-    void aRefusalTouchesNothingAndSaysWhy() {
-        Incident alone = incident("""
+    void aRefusedRelocationChangesNoServerAndReportsTheReason() {
+        Incident withoutSibling = incident("""
                 db1 primary refused
                 + db2 refused
                   + db4 io-error
                 """);
-        RecoveryRecord.Result result = result(alone.recover());
+        RecoveryRecord.Result result = result(withoutSibling.recover());
         assertThat(result.isSuccessful()).isFalse();
         assertThat(result.errors())
                 .contains("no replica of db2:3306 can be moved")
                 .anyMatch(e -> e.contains("the source of db2:3306 is unreachable"));
-        assertThat(alone.servers.server("db4").calls()).doesNotContain("stop BOTH");
-        assertThat(alone.points).doesNotContain(HookPoint.PRE_FAILOVER);
+        assertThat(withoutSibling.servers.server("db4").calls()).doesNotContain("stop BOTH");
+        assertThat(withoutSibling.hookPointsRun).doesNotContain(HookPoint.PRE_FAILOVER);
     }
 
     @Test
     void theNextLeaderCompletesInterruptedMoves() {
         for (String call : new String[] {"stop", "changeSource", "start"}) {
-            Incident cut = incident(DRAWING);
+            Incident interrupted = incident(TOPOLOGY);
             // A leader that dies after its last statement leaves no work for the next one.
-            cut.servers
+            interrupted
+                    .servers
                     .server("db5")
-                    .before(call, call.equals("start") ? cut.log::loseQuorum : cut.log::loseLeadership);
-            cut.recover();
-            cut.log.lead(9);
-            Topology now = cut.servers.observed("db1:3306", Topologies.NOW);
-            RecoveryRecord.Result result = result(cut.recover(RecoveryRequest.resuming("uid-2", cut.record(), now)));
+                    .before(call, call.equals("start") ? interrupted.log::loseQuorum : interrupted.log::loseLeadership);
+            interrupted.recover();
+            interrupted.log.becomeLeader(9);
+            Topology currentTopology = interrupted.servers.observedTopology("db1:3306", Topologies.NOW);
+            RecoveryRecord.Result result = result(
+                    interrupted.recover(RecoveryRequest.resuming("uid-2", interrupted.record(), currentTopology)));
             assertThat(result.isSuccessful()).as(call).isTrue();
             for (String replica : new String[] {"db4", "db5", "db6"}) {
-                follows(cut, replica, "db3");
+                assertReplicatesFrom(interrupted, replica, "db3");
             }
         }
     }
@@ -195,18 +197,18 @@ class RelocationTest {
     @Test
     void aCancelledRelocationLeavesNoReplicaStopped() {
         for (String call : new String[] {"stop", "changeSource"}) {
-            Incident cut = incident(DRAWING);
-            cut.meanwhile.put(
+            Incident interrupted = incident(TOPOLOGY);
+            interrupted.duringHook.put(
                     HookPoint.PRE_FAILOVER,
-                    () -> cut.servers.server("db5").before(call, () -> {
-                        cut.runner().cancel(Incident.UID, "the failure of db1:3306 takes priority");
-                        cut.log.awaitStep(Incident.UID, "cancelled: the failure of db1:3306 takes priority");
+                    () -> interrupted.servers.server("db5").before(call, () -> {
+                        interrupted.runner().cancel(Incident.UID, "the failure of db1:3306 takes priority");
+                        interrupted.log.awaitStep(Incident.UID, "cancelled: the failure of db1:3306 takes priority");
                     }));
-            cut.start(cut.automatic());
-            assertThat(result(cut.await()).isSuccessful()).isFalse();
+            interrupted.start(interrupted.automatic());
+            assertThat(result(interrupted.await()).isSuccessful()).isFalse();
             for (String replica : new String[] {"db4", "db5", "db6"}) {
-                assertThat(cut.servers.server(replica).isIoRunning())
-                        .as("%s at %s: %s", replica, call, cut.steps())
+                assertThat(interrupted.servers.server(replica).isIoRunning())
+                        .as("%s at %s: %s", replica, call, interrupted.timeline())
                         .isTrue();
             }
         }

@@ -29,21 +29,21 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The leader dies at some step of a failover, and the next leader resumes it. */
 class ResumedFailoverTest {
 
-    private static final String DRAWING = """
+    private static final String TOPOLOGY = """
             db1 primary refused
             + db2 io-error gtid=1-905
             + db3 io-error gtid=1-900
             + db4 io-error gtid=1-903
             """;
 
-    private static final ExecutorService BLOCKING = Executors.newCachedThreadPool();
+    private static final ExecutorService EXECUTOR = Executors.newCachedThreadPool();
 
     @AfterAll
     static void stop() {
-        BLOCKING.shutdownNow();
+        EXECUTOR.shutdownNow();
     }
 
-    private final Incident incident = new Incident(BLOCKING, DRAWING);
+    private final Incident incident = new Incident(EXECUTOR, TOPOLOGY);
 
     @ParameterizedTest(name = "the leader dies before {1} on {0}")
     @CsvSource({
@@ -63,17 +63,19 @@ class ResumedFailoverTest {
 
         RecoveryRecord.Result result = Incident.result(outcome);
         String timeline =
-                String.join("\n", incident.steps()) + "\n--\n" + String.join("\n", incident.log.steps("uid-2"));
+                String.join("\n", incident.timeline()) + "\n--\n" + String.join("\n", incident.log.steps("uid-2"));
         assertThat(result.successor()).as(timeline).contains(key("db2"));
         assertThat(result.lostReplicas()).as(timeline).isEmpty();
-        assertThat(incident.servers.writableAndUp()).as(timeline).isEqualTo(1);
+        assertThat(incident.servers.countWritableReachableServers())
+                .as(timeline)
+                .isEqualTo(1);
         assertThat(incident.servers.server("db2").isWritable()).as(timeline).isTrue();
         for (String replica : List.of("db3", "db4")) {
-            FakeServer follower = incident.servers.server(replica);
-            assertThat(follower.source()).as(timeline).contains(key("db2"));
-            assertThat(follower.isReplicating()).as(timeline).isTrue();
+            FakeServer replicaServer = incident.servers.server(replica);
+            assertThat(replicaServer.source()).as(timeline).contains(key("db2"));
+            assertThat(replicaServer.isReplicating()).as(timeline).isTrue();
         }
-        assertThat(succeeded()).as(timeline).hasSize(1);
+        assertThat(successfulRecoveries()).as(timeline).hasSize(1);
     }
 
     /**
@@ -81,40 +83,40 @@ class ResumedFailoverTest {
      * and the read of a replica, so the replica seems to be ahead.
      */
     @Test
-    void aRepointedReplicaIsNotLostForHavingNewerWritesOfTheSuccessor() {
+    void aRepointedReplicaIsNotLostIfItHasNewWritesFromTheSuccessor() {
         killLeaderBefore("db4", "start");
         FakeServer successor = incident.servers.server("db2");
-        FakeServer follower = incident.servers.server("db3");
-        GtidSet newer = GtidSet.parse("00000000-0000-0000-0000-000000000001:906-912");
-        successor.before("probe", () -> follower.before("readStatus", () -> successor.commit(newer)));
+        FakeServer replica = incident.servers.server("db3");
+        GtidSet newerGtids = GtidSet.parse("00000000-0000-0000-0000-000000000001:906-912");
+        successor.before("probe", () -> replica.before("readStatus", () -> successor.commit(newerGtids)));
         RecoveryRecord.Result result =
                 Incident.result(resume(incident.automatic().topology()));
         assertThat(result.successor()).contains(key("db2"));
         assertThat(result.lostReplicas()).isEmpty();
-        assertThat(follower.source()).contains(key("db2"));
-        assertThat(follower.isReplicating()).isTrue();
+        assertThat(replica.source()).contains(key("db2"));
+        assertThat(replica.isReplicating()).isTrue();
     }
 
     @Test
-    void theInterruptedRecoveryIsClosedAndBlocksNoOther() {
+    void theInterruptedRecoveryIsEndedAndAcknowledged() {
         killLeaderBefore("db3", "stop");
         resume();
-        RecoveryRecord closed = incident.record();
-        assertThat(closed.isRunning()).isFalse();
-        assertThat(closed.result().orElseThrow().isSuccessful()).isFalse();
-        assertThat(closed.acknowledgement()).isPresent();
+        RecoveryRecord interrupted = incident.record();
+        assertThat(interrupted.isRunning()).isFalse();
+        assertThat(interrupted.result().orElseThrow().isSuccessful()).isFalse();
+        assertThat(interrupted.acknowledgement()).isPresent();
         assertThat(incident.log.steps("uid-2")).first().asString().contains("interrupted on n1");
     }
 
     @Test
     void anotherReplicaIsPromotedIfTheCandidateDiedWithTheLeader() {
         killLeaderBefore("db2", "setReadOnly");
-        incident.servers.server("db2").die();
+        incident.servers.server("db2").makeUnreachable();
         RecoveryRecord.Result result = Incident.result(resume());
         assertThat(result.successor()).contains(key("db4"));
         assertThat(result.lostReplicas()).containsExactly(key("db2"));
         assertThat(incident.servers.server("db3").source()).contains(key("db4"));
-        assertThat(incident.servers.writableAndUp()).isEqualTo(1);
+        assertThat(incident.servers.countWritableReachableServers()).isEqualTo(1);
         assertThat(incident.log.steps("uid-2")).contains(FenceAttempts.candidateStep(Topologies.key("db2")));
     }
 
@@ -122,13 +124,13 @@ class ResumedFailoverTest {
     @Test
     void noOtherReplicaIsPromotedIfTheDeadCandidateWasAlreadyThePrimary() {
         killLeaderBefore("db4", "start");
-        incident.servers.server("db2").die();
+        incident.servers.server("db2").makeUnreachable();
         RecoveryRecord.Result result = Incident.result(resume());
         assertThat(result.isSuccessful()).isFalse();
         assertThat(result.errors())
                 .containsExactly("db2:3306 was promoted before the previous leader failed, and is now unreachable:"
                         + " acknowledge this recovery to allow another failover");
-        assertThat(incident.servers.writableAndUp()).isZero();
+        assertThat(incident.servers.countWritableReachableServers()).isZero();
         RecoveryRecord record =
                 incident.log.state().recoveries().recovery("uid-2").orElseThrow();
         assertThat(record.isActiveAt(record.ended().orElseThrow().plus(Duration.ofMinutes(50))))
@@ -139,7 +141,7 @@ class ResumedFailoverTest {
     @Test
     void stoppedIoThreadsAreRestartedIfThePrimaryIsBack() {
         killLeaderBefore("db4", "stop");
-        incident.servers.server("db1").comeUp();
+        incident.servers.server("db1").makeReachable();
         RecoveryRecord.Result result = Incident.result(resume());
         assertThat(result.successor()).isEmpty();
         for (String replica : List.of("db2", "db3", "db4")) {
@@ -152,10 +154,10 @@ class ResumedFailoverTest {
     @Test
     void anUnreachableCandidateRemainsAParticipantIfThePrimaryIsBack() {
         killLeaderBefore("db2", "setReadOnly");
-        incident.servers.server("db2").die();
-        Topology seen = incident.servers.observed("db1:3306", Topologies.NOW);
-        incident.servers.server("db1").comeUp();
-        RecoveryRecord.Result result = Incident.result(resume(seen));
+        incident.servers.server("db2").makeUnreachable();
+        Topology topology = incident.servers.observedTopology("db1:3306", Topologies.NOW);
+        incident.servers.server("db1").makeReachable();
+        RecoveryRecord.Result result = Incident.result(resume(topology));
         assertThat(result.successor()).isEmpty();
         assertThat(result.participants()).contains(key("db2"));
         assertThat(incident.servers.server("db3").isIoRunning()).isTrue();
@@ -170,34 +172,36 @@ class ResumedFailoverTest {
         });
         RecoveryOutcome outcome = incident.recover();
         assertThat(outcome).isInstanceOf(RecoveryOutcome.Interrupted.class);
-        assertThat(incident.servers.writableAndUp()).isZero();
+        assertThat(incident.servers.countWritableReachableServers()).isZero();
         assertThat(incident.servers.server("db2").source()).contains(key("db1"));
     }
 
     @Test
     void theNextLeaderRunsUnconfirmedHooks() throws Exception {
-        incident.meanwhile.put(HookPoint.POST_PRIMARY_FAILOVER, incident.log::loseQuorum);
+        incident.duringHook.put(HookPoint.POST_PRIMARY_FAILOVER, incident.log::loseQuorum);
         Incident.result(incident.recover());
         assertThat(incident.record().owesHooks()).isTrue();
-        incident.meanwhile.clear();
-        incident.points.clear();
+        incident.duringHook.clear();
+        incident.hookPointsRun.clear();
 
-        incident.log.lead(9);
-        assertThat(withPendingHooks()).containsExactly(Incident.UID);
+        incident.log.becomeLeader(9);
+        assertThat(uidsWithPendingHooks()).containsExactly(Incident.UID);
         InterruptedRecoveries interrupted =
-                new InterruptedRecoveries(incident.surroundings(), incident.runner(), recovery -> {}, node -> false);
+                new InterruptedRecoveries(incident.services(), incident.runner(), recovery -> {}, node -> false);
         Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> {
             interrupted.check(Map.of());
             return !incident.record().owesHooks();
         });
         incident.runner().ended().toCompletableFuture().get(60, TimeUnit.SECONDS);
 
-        assertThat(incident.points)
+        assertThat(incident.hookPointsRun)
                 .containsExactly(HookPoint.POST_TAKE_PRIMARY, HookPoint.POST_PRIMARY_FAILOVER, HookPoint.POST_FAILOVER);
-        assertThat(incident.told.get(HookPoint.POST_FAILOVER)).asString().contains("db2", Incident.UID);
+        assertThat(incident.hookContexts.get(HookPoint.POST_FAILOVER))
+                .asString()
+                .contains("db2", Incident.UID);
         assertThat(incident.record().owesHooks()).isFalse();
-        assertThat(withPendingHooks()).isEmpty();
-        assertThat(incident.steps()).anyMatch(step -> step.contains("some may run twice"));
+        assertThat(uidsWithPendingHooks()).isEmpty();
+        assertThat(incident.timeline()).anyMatch(step -> step.contains("some may run twice"));
     }
 
     @Test
@@ -220,7 +224,7 @@ class ResumedFailoverTest {
                 Duration.ofHours(1)));
         incident.log.propose(new RecoveryChange.MarkHooksPending("old"));
         incident.log.propose(new AbandonRecovery("old", "replaced", Instant.now()));
-        assertThat(withPendingHooks()).isEmpty();
+        assertThat(uidsWithPendingHooks()).isEmpty();
     }
 
     private void killLeaderBefore(String server, String call) {
@@ -231,23 +235,23 @@ class ResumedFailoverTest {
 
     /** Resumes the recovery as the next leader's supervisor does. */
     private RecoveryOutcome resume() {
-        return resume(incident.servers.observed("db1:3306", Topologies.NOW));
+        return resume(incident.servers.observedTopology("db1:3306", Topologies.NOW));
     }
 
-    /** @param seen the next leader's view of the servers */
-    private RecoveryOutcome resume(Topology seen) {
-        incident.log.lead(9);
-        return incident.recover(RecoveryRequest.resuming("uid-2", incident.record(), seen));
+    /** @param topology the next leader's view of the servers */
+    private RecoveryOutcome resume(Topology topology) {
+        incident.log.becomeLeader(9);
+        return incident.recover(RecoveryRequest.resuming("uid-2", incident.record(), topology));
     }
 
-    private List<String> withPendingHooks() {
+    private List<String> uidsWithPendingHooks() {
         return incident.log.state().recoveries().recoveries().stream()
                 .filter(recovery -> !recovery.isRunning() && recovery.owesHooks())
                 .map(RecoveryRecord::uid)
                 .toList();
     }
 
-    private List<RecoveryRecord> succeeded() {
+    private List<RecoveryRecord> successfulRecoveries() {
         return incident.log.state().recoveries().recoveries().stream()
                 .filter(r -> r.result().map(RecoveryRecord.Result::isSuccessful).orElse(false))
                 .toList();

@@ -23,36 +23,36 @@ import org.junit.jupiter.api.Test;
 /** The primary returns, or an operator changes a replica, during a failover. */
 class ReturnedPrimaryTest {
 
-    private static final String DRAWING = """
+    private static final String TOPOLOGY = """
             db1 primary refused gtid=1-905
             + db2 io-error gtid=1-905
             + db3 io-error gtid=1-900
             + db4 io-error gtid=1-903
             """;
 
-    private static final String BACKLOG = """
+    private static final String TOPOLOGY_WITH_BACKLOG = """
             db1 primary refused gtid=1-905
             + db2 io-error gtid=1-900 retrieved=1-905
             + db3 io-error gtid=1-900 %s
             """;
 
-    private static final String NEVER = "rule=must_not";
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
-    private static final ExecutorService BLOCKING = Executors.newCachedThreadPool();
+    private static final String MUST_NOT_RULE = "rule=must_not";
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final ExecutorService EXECUTOR = Executors.newCachedThreadPool();
 
     @AfterAll
     static void stop() {
-        BLOCKING.shutdownNow();
+        EXECUTOR.shutdownNow();
     }
 
-    private final Incident incident = new Incident(BLOCKING, DRAWING);
-    private final FakeServer old = incident.servers.server("db1");
+    private final Incident incident = new Incident(EXECUTOR, TOPOLOGY);
+    private final FakeServer oldPrimary = incident.servers.server("db1");
     private final FakeServer candidate = incident.servers.server("db2");
 
     @Test
-    void aRestoredServerAtItsAddressIsMadeReadOnlyAndReplaced() {
-        Incident restored = new Incident(BLOCKING, DRAWING.replace("refused gtid=1-905", "refused gtid=1-10"));
-        restored.meanwhile.put(HookPoint.PRE_FAILOVER, restored.servers.server("db1")::comeUp);
+    void aPrimaryThatReturnsWithOldDataIsSetReadOnlyAndReplaced() {
+        Incident restored = new Incident(EXECUTOR, TOPOLOGY.replace("refused gtid=1-905", "refused gtid=1-10"));
+        restored.duringHook.put(HookPoint.PRE_FAILOVER, restored.servers.server("db1")::makeReachable);
 
         RecoveryRecord.Result result = result(restored.recover(incident.automatic()));
 
@@ -61,8 +61,8 @@ class ReturnedPrimaryTest {
     }
 
     @Test
-    void isNotReplacedIfItAnswersAfterTheHooks() {
-        incident.meanwhile.put(HookPoint.PRE_FAILOVER, old::comeUp);
+    void thePrimaryIsNotReplacedIfItAnswersAfterTheHooks() {
+        incident.duringHook.put(HookPoint.PRE_FAILOVER, oldPrimary::makeReachable);
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.successor()).isEmpty();
         assertThat(result.participants()).isEmpty();
@@ -71,15 +71,15 @@ class ReturnedPrimaryTest {
                 .asString()
                 .startsWith("the primary came back before anything was done: db")
                 .endsWith("; nothing was changed");
-        assertThat(incident.steps()).containsAll(result.errors());
+        assertThat(incident.timeline()).containsAll(result.errors());
         assertNothingWasTouched();
-        assertThat(incident.points).endsWith(HookPoint.POST_UNSUCCESSFUL_FAILOVER);
+        assertThat(incident.hookPointsRun).endsWith(HookPoint.POST_UNSUCCESSFUL_FAILOVER);
     }
 
     @Test
-    void isNotReplacedIfOnlyTheReplicasReachIt() {
-        old.failOn("ping", ProbeFailure.Kind.TIMEOUT);
-        incident.meanwhile.put(HookPoint.PRE_FAILOVER, old::comeUp);
+    void thePrimaryIsNotReplacedIfOnlyTheReplicasReachIt() {
+        oldPrimary.failOn("ping", ProbeFailure.Kind.TIMEOUT);
+        incident.duringHook.put(HookPoint.PRE_FAILOVER, oldPrimary::makeReachable);
         assertThat(result(incident.recover()).errors())
                 .singleElement()
                 .asString()
@@ -88,45 +88,47 @@ class ReturnedPrimaryTest {
     }
 
     @Test
-    void isNotReplacedIfItAnswersBeforeTheReplicasReconnect() {
-        Incident stopped = new Incident(BLOCKING, DRAWING.replace("+ db3 io-error", "+ db3 stopped"));
-        List.of("db2", "db4").forEach(name -> stopped.servers.server(name).stayDisconnected());
-        stopped.meanwhile.put(HookPoint.PRE_FAILOVER, stopped.servers.server("db1")::comeUp);
-        assertThat(result(stopped.recover()).errors())
+    void thePrimaryIsNotReplacedIfItAnswersBeforeTheReplicasReconnect() {
+        Incident withStoppedReplica = new Incident(EXECUTOR, TOPOLOGY.replace("+ db3 io-error", "+ db3 stopped"));
+        List.of("db2", "db4")
+                .forEach(name -> withStoppedReplica.servers.server(name).stayDisconnected());
+        withStoppedReplica.duringHook.put(
+                HookPoint.PRE_FAILOVER, withStoppedReplica.servers.server("db1")::makeReachable);
+        assertThat(result(withStoppedReplica.recover()).errors())
                 .singleElement()
                 .asString()
                 .contains("db1:3306 is reachable again");
     }
 
     @Test
-    void aReplicaThatWasStartedSinceTheDiagnosisIsStartedAgainBelowTheNewPrimary() {
-        Incident other = new Incident(BLOCKING, DRAWING.replace("+ db3 io-error", "+ db3 stopped"));
-        FakeServer started = other.servers.server("db3");
-        other.meanwhile.put(HookPoint.PRE_FAILOVER, started::startReplicating);
-        assertThat(result(other.recover()).successor()).contains(Topologies.key("db2"));
-        assertThat(started.source()).contains(Topologies.key("db2"));
-        assertThat(started.isReplicating()).isTrue();
+    void aReplicaStartedAfterTheDiagnosisReplicatesFromTheNewPrimary() {
+        Incident withStoppedReplica = new Incident(EXECUTOR, TOPOLOGY.replace("+ db3 io-error", "+ db3 stopped"));
+        FakeServer startedReplica = withStoppedReplica.servers.server("db3");
+        withStoppedReplica.duringHook.put(HookPoint.PRE_FAILOVER, startedReplica::startReplicating);
+        assertThat(result(withStoppedReplica.recover()).successor()).contains(Topologies.key("db2"));
+        assertThat(startedReplica.source()).contains(Topologies.key("db2"));
+        assertThat(startedReplica.isReplicating()).isTrue();
     }
 
     @Test
     void aStoppedReplicaStaysStoppedBelowTheNewPrimary() {
-        Incident other = new Incident(BLOCKING, DRAWING.replace("+ db3 io-error", "+ db3 stopped"));
-        assertThat(result(other.recover()).successor()).contains(Topologies.key("db2"));
-        assertThat(other.servers.server("db3").source()).contains(Topologies.key("db2"));
-        assertThat(other.servers.server("db3").isReplicating()).isFalse();
+        Incident withStoppedReplica = new Incident(EXECUTOR, TOPOLOGY.replace("+ db3 io-error", "+ db3 stopped"));
+        assertThat(result(withStoppedReplica.recover()).successor()).contains(Topologies.key("db2"));
+        assertThat(withStoppedReplica.servers.server("db3").source()).contains(Topologies.key("db2"));
+        assertThat(withStoppedReplica.servers.server("db3").isReplicating()).isFalse();
     }
 
     @Test
-    void aCandidateThatCaughtUpReturnsToThePrimary() {
-        Incident other = new Incident(BLOCKING, DRAWING.replace("+ db3", "+ db3 rule=prefer"));
-        FakeServer preferred = other.servers.server("db3");
-        other.meanwhile.put(HookPoint.FENCING, () -> {
+    void aCandidateIsRepointedBackIfThePrimaryReturnsAfterTheCatchUp() {
+        Incident withPreferredReplica = new Incident(EXECUTOR, TOPOLOGY.replace("+ db3", "+ db3 rule=prefer"));
+        FakeServer preferred = withPreferredReplica.servers.server("db3");
+        withPreferredReplica.duringHook.put(HookPoint.FENCING, () -> {
             if (preferred.source().equals(Optional.of(Topologies.key("db2")))) {
-                other.servers.server("db1").comeUp();
+                withPreferredReplica.servers.server("db1").makeReachable();
             }
         });
 
-        RecoveryRecord.Result result = result(other.recover());
+        RecoveryRecord.Result result = result(withPreferredReplica.recover());
 
         assertThat(result.successor()).isEmpty();
         assertThat(result.participants()).isEmpty();
@@ -135,8 +137,8 @@ class ReturnedPrimaryTest {
     }
 
     @Test
-    void ioThreadsAreRestartedIfItAnswersAfterTheFreeze() {
-        incident.servers.server("db4").before("stop", old::comeUp);
+    void ioThreadsAreRestartedIfThePrimaryReturnsAfterTheyWereStopped() {
+        incident.servers.server("db4").before("stop", oldPrimary::makeReachable);
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.successor()).isEmpty();
         assertThat(result.participants()).isEmpty();
@@ -149,100 +151,106 @@ class ReturnedPrimaryTest {
             assertThat(incident.servers.server(replica).isReplicating()).isTrue();
             assertThat(incident.servers.server(replica).source()).contains(Topologies.key("db1"));
         }
-        assertThat(incident.servers.writableAndUp()).isEqualTo(1);
+        assertThat(incident.servers.countWritableReachableServers()).isEqualTo(1);
     }
 
     @Test
-    void itsReturnEndsTheWaitForABlockedCandidate() {
-        Incident waiting = withBlockedRelayLog(NEVER);
-        waiting.servers.server("db2").before("awaitApplied", waiting.servers.server("db1")::comeUp);
+    void stopsWaitingForABlockedCandidateIfThePrimaryReturns() {
+        Incident blockedFailover = withBlockedRelayLog(MUST_NOT_RULE);
+        blockedFailover
+                .servers
+                .server("db2")
+                .before("awaitApplied", blockedFailover.servers.server("db1")::makeReachable);
 
-        assertAbandoned(waiting, result(waiting.recover()));
+        assertAbandoned(blockedFailover, result(blockedFailover.recover()));
     }
 
     @Test
-    void itsReturnEndsTheCatchUpFromABlockedReplica() {
-        Incident waiting = withBlockedRelayLog("");
-        FakeServer free = waiting.servers.server("db3");
-        free.before("awaitExecuted", waiting.servers.server("db1")::comeUp);
+    void stopsCatchingUpFromABlockedReplicaIfThePrimaryReturns() {
+        Incident blockedFailover = withBlockedRelayLog("");
+        FakeServer unblockedReplica = blockedFailover.servers.server("db3");
+        unblockedReplica.before("awaitExecuted", blockedFailover.servers.server("db1")::makeReachable);
 
-        assertAbandoned(waiting, result(waiting.recover()));
-        assertThat(free.calls()).containsSubsequence("changeSource db2:3306", "changeSource db1:3306");
+        assertAbandoned(blockedFailover, result(blockedFailover.recover()));
+        assertThat(unblockedReplica.calls()).containsSubsequence("changeSource db2:3306", "changeSource db1:3306");
     }
 
     @Test
-    void itsReturnEndsTheWaitForAnyCandidateToBecomeFree() {
-        Incident waiting = new Incident(BLOCKING, """
+    void stopsWaitingForSeveralBlockedCandidatesIfThePrimaryReturns() {
+        Incident blockedFailover = new Incident(EXECUTOR, """
                 db1 primary refused gtid=1-905
                 + db2 io-error gtid=1-900 retrieved=1-905
                 + db3 io-error gtid=1-900 retrieved=1-905
                 """);
-        waiting.servers.server("db2").block(Blockage.APPLIER_WAITING);
-        waiting.servers.server("db3").block(Blockage.APPLIER_WAITING);
-        waiting.start(waiting.automatic());
-        await().atMost(PATIENCE).until(() -> waiting.servers.server("db3").blockageChecks() > 2);
+        blockedFailover.servers.server("db2").block(Blockage.APPLIER_WAITING);
+        blockedFailover.servers.server("db3").block(Blockage.APPLIER_WAITING);
+        blockedFailover.start(blockedFailover.automatic());
+        await().atMost(TIMEOUT)
+                .until(() -> blockedFailover.servers.server("db3").blockageChecks() > 2);
 
-        waiting.servers.server("db1").comeUp();
+        blockedFailover.servers.server("db1").makeReachable();
 
-        assertAbandoned(waiting, result(waiting.await()));
+        assertAbandoned(blockedFailover, result(blockedFailover.await()));
     }
 
     @Test
-    void aRestoredServerAtItsAddressDoesNotEndAWait() {
-        Incident waiting = new Incident(BLOCKING, BACKLOG.formatted(NEVER).replace("gtid=1-905", "gtid=1-10"));
-        FakeServer restored = waiting.servers.server("db1");
-        FakeServer blocked = waiting.servers.server("db2");
+    void keepsWaitingForTheCandidateIfThePrimaryReturnsWithOldData() {
+        Incident blockedFailover = new Incident(
+                EXECUTOR, TOPOLOGY_WITH_BACKLOG.formatted(MUST_NOT_RULE).replace("gtid=1-905", "gtid=1-10"));
+        FakeServer restored = blockedFailover.servers.server("db1");
+        FakeServer blocked = blockedFailover.servers.server("db2");
         blocked.block(Blockage.APPLIER_WAITING);
         blocked.waitInRealTime();
-        blocked.before("awaitApplied", restored::comeUp);
-        waiting.start(withBlockedRelayLog(NEVER).automatic());
-        await().atMost(PATIENCE).until(() -> Collections.frequency(restored.calls(), "probe") > 1);
+        blocked.before("awaitApplied", restored::makeReachable);
+        blockedFailover.start(withBlockedRelayLog(MUST_NOT_RULE).automatic());
+        await().atMost(TIMEOUT).until(() -> Collections.frequency(restored.calls(), "probe") > 1);
 
         blocked.unblock();
 
-        assertThat(result(waiting.await()).successor()).contains(Topologies.key("db2"));
+        assertThat(result(blockedFailover.await()).successor()).contains(Topologies.key("db2"));
         assertThat(restored.isWritable()).isFalse();
-        assertThat(waiting.steps())
+        assertThat(blockedFailover.timeline())
                 .filteredOn(step -> step.contains("lacks the failed primary's data"))
                 .hasSize(1);
     }
 
     /** Only the relay log of db2 holds the last transactions, and it cannot apply them. */
     private static Incident withBlockedRelayLog(String ruleOfDb3) {
-        Incident waiting = new Incident(BLOCKING, BACKLOG.formatted(ruleOfDb3));
-        waiting.servers.server("db2").block(Blockage.APPLIER_WAITING);
-        List.of("db2", "db3").forEach(name -> waiting.servers.server(name).waitInRealTime());
-        return waiting;
+        Incident blockedFailover = new Incident(EXECUTOR, TOPOLOGY_WITH_BACKLOG.formatted(ruleOfDb3));
+        blockedFailover.servers.server("db2").block(Blockage.APPLIER_WAITING);
+        List.of("db2", "db3")
+                .forEach(name -> blockedFailover.servers.server(name).waitInRealTime());
+        return blockedFailover;
     }
 
     /** Without participants, the record does not block the next failover for long. */
-    private static void assertAbandoned(Incident waiting, RecoveryRecord.Result result) {
+    private static void assertAbandoned(Incident blockedFailover, RecoveryRecord.Result result) {
         assertThat(result.successor()).isEmpty();
-        assertThat(result.participants()).as("%s", waiting.steps()).isEmpty();
+        assertThat(result.participants()).as("%s", blockedFailover.timeline()).isEmpty();
         for (String replica : List.of("db2", "db3")) {
-            assertThat(waiting.servers.server(replica).isReplicating()).isTrue();
-            assertThat(waiting.servers.server(replica).source()).contains(Topologies.key("db1"));
+            assertThat(blockedFailover.servers.server(replica).isReplicating()).isTrue();
+            assertThat(blockedFailover.servers.server(replica).source()).contains(Topologies.key("db1"));
         }
-        assertThat(waiting.servers.server("db1").isWritable()).isTrue();
-        assertThat(waiting.servers.writableAndUp()).isEqualTo(1);
+        assertThat(blockedFailover.servers.server("db1").isWritable()).isTrue();
+        assertThat(blockedFailover.servers.countWritableReachableServers()).isEqualTo(1);
     }
 
     @Test
-    void isSetReadOnlyFirstIfItReturnsAfterThePromotion() {
+    void aPrimaryThatReturnsTooLateIsSetReadOnlyBeforeTheSuccessorIsWritable() {
         List<String> order = new ArrayList<>();
-        candidate.before("reset", old::comeUp);
-        old.before("setReadOnly", () -> order.add("old closed"));
+        candidate.before("reset", oldPrimary::makeReachable);
+        oldPrimary.before("setReadOnly", () -> order.add("old closed"));
         candidate.before("setReadOnly", () -> order.add("new opened"));
         assertThat(result(incident.recover()).successor()).contains(Topologies.key("db2"));
         assertThat(order).containsExactly("old closed", "new opened");
-        assertThat(incident.servers.writableAndUp()).isEqualTo(1);
-        assertThat(incident.steps()).contains("the primary came back too late: db1:3306 is reachable again");
+        assertThat(incident.servers.countWritableReachableServers()).isEqualTo(1);
+        assertThat(incident.timeline()).contains("the primary came back too late: db1:3306 is reachable again");
     }
 
     @Test
     void theCandidateStaysReadOnlyIfTheReturnedPrimaryCannotBeSetReadOnly() {
-        candidate.before("reset", old::comeUp);
-        old.failOn("setReadOnly", ProbeFailure.Kind.SERVER_ERROR);
+        candidate.before("reset", oldPrimary::makeReachable);
+        oldPrimary.failOn("setReadOnly", ProbeFailure.Kind.SERVER_ERROR);
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.successor()).isEmpty();
         assertThat(candidate.isWritable()).isFalse();
@@ -257,6 +265,6 @@ class ReturnedPrimaryTest {
         for (String name : List.of("db2", "db3", "db4")) {
             assertThat(incident.servers.server(name).calls()).allMatch(call -> call.equals("readStatus"));
         }
-        assertThat(old.calls()).allMatch(call -> call.equals("ping") || call.equals("probe"));
+        assertThat(oldPrimary.calls()).allMatch(call -> call.equals("ping") || call.equals("probe"));
     }
 }

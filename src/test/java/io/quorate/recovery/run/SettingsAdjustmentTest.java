@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** Recoveries of a running primary that is read-only or has the wrong number of semi-sync replicas, on in-memory servers. */
 class SettingsAdjustmentTest {
 
-    private static final String LOCKED = """
+    private static final String LOCKED_SEMI_SYNC = """
             db1 primary semi-sync-active wait=2 clients=1
             + db2 semi-sync-replica priority=3
             + db3 priority=2
@@ -30,79 +30,80 @@ class SettingsAdjustmentTest {
             + db5 semi-sync-replica priority=0
             """;
 
-    private static final ExecutorService BLOCKING = Executors.newCachedThreadPool();
+    private static final ExecutorService EXECUTOR = Executors.newCachedThreadPool();
 
     @AfterAll
     static void stop() {
-        BLOCKING.shutdownNow();
+        EXECUTOR.shutdownNow();
     }
 
-    private static Incident semiSync(String drawing, SemiSyncRule rule) {
-        Incident incident = new Incident(BLOCKING, drawing).of(RecoveryKind.SEMI_SYNC, "LockedSemiSyncMaster", "db1");
-        OperationPolicy usual = OperationPolicy.DEFAULTS;
-        OperationPolicy moves = new OperationPolicy(
-                usual.compatibility(),
-                usual.thresholds(),
-                usual.maxConcurrency(),
-                usual.replicaTimeout(),
-                usual.catchUpTimeout(),
+    private static Incident semiSyncIncident(String topologyText, SemiSyncRule rule) {
+        Incident incident =
+                new Incident(EXECUTOR, topologyText).withFailure(RecoveryKind.SEMI_SYNC, "LockedSemiSyncMaster", "db1");
+        OperationPolicy defaults = OperationPolicy.DEFAULTS;
+        OperationPolicy operationPolicy = new OperationPolicy(
+                defaults.compatibility(),
+                defaults.thresholds(),
+                defaults.maxConcurrency(),
+                defaults.replicaTimeout(),
+                defaults.catchUpTimeout(),
                 rule,
-                usual.useSuperReadOnly(),
-                usual.isExcludedFromPromotion(),
-                usual.pseudoGtidSettings(),
+                defaults.useSuperReadOnly(),
+                defaults.isExcludedFromPromotion(),
+                defaults.pseudoGtidSettings(),
                 ReplicaRanking.NONE,
                 anyPrimary -> true);
-        incident.policy = RecoveryPolicy.DEFAULT.with(new RecoveryPolicy.OtherFailures(true, false, moves));
+        incident.policy = RecoveryPolicy.DEFAULT.with(new RecoveryPolicy.OtherFailures(true, false, operationPolicy));
         return incident;
     }
 
-    private static Incident readOnly(String drawing, boolean makesWritable) {
-        Incident incident = new Incident(BLOCKING, drawing)
-                .of(RecoveryKind.WRITABILITY, "NoWriteableMasterStructureWarning", "db1");
+    private static Incident readOnlyIncident(String topologyText, boolean makesWritable) {
+        Incident incident = new Incident(EXECUTOR, topologyText)
+                .withFailure(RecoveryKind.WRITABILITY, "NoWriteableMasterStructureWarning", "db1");
         incident.policy = RecoveryPolicy.DEFAULT.with(
                 new RecoveryPolicy.OtherFailures(true, makesWritable, OperationPolicy.DEFAULTS));
         return incident;
     }
 
-    private static List<String> switches(Incident incident, String server) {
+    private static List<String> semiSyncCalls(Incident incident, String server) {
         return incident.servers.server(server).calls().stream()
                 .filter(call -> call.startsWith("setSemiSync"))
                 .toList();
     }
 
     @Test
-    void enoughReplicasAreMadeToAcknowledgeAndNoMore() {
-        Incident incident = semiSync(LOCKED, SemiSyncRule.ENOUGH);
+    void ruleEnoughEnablesSemiSyncOnlyOnAsManyReplicasAsNeeded() {
+        Incident incident = semiSyncIncident(LOCKED_SEMI_SYNC, SemiSyncRule.ENOUGH);
         RecoveryRecord.Result result = result(incident.recover());
-        assertThat(result.isSuccessful()).as("%s", incident.steps()).isTrue();
+        assertThat(result.isSuccessful()).as("%s", incident.timeline()).isTrue();
         assertThat(result.successor()).contains(key("db1"));
-        assertThat(switches(incident, "db3")).containsExactly("setSemiSyncReplica true");
-        assertThat(switches(incident, "db4")).isEmpty();
-        assertThat(switches(incident, "db5")).isEmpty();
+        assertThat(semiSyncCalls(incident, "db3")).containsExactly("setSemiSyncReplica true");
+        assertThat(semiSyncCalls(incident, "db4")).isEmpty();
+        assertThat(semiSyncCalls(incident, "db5")).isEmpty();
         assertThat(incident.servers.server("db3").calls()).contains("stop IO", "start IO");
         assertThat(incident.servers.server("db1").calls()).endsWith("write FLUSH TABLES `_quorate_`.`none`");
     }
 
     @Test
-    void exactlyTheBestRankedReplicasAcknowledge() {
-        Incident incident = semiSync(LOCKED, SemiSyncRule.EXACT);
+    void ruleExactLeavesSemiSyncEnabledOnlyOnTheBestRankedReplicas() {
+        Incident incident = semiSyncIncident(LOCKED_SEMI_SYNC, SemiSyncRule.EXACT);
         assertThat(result(incident.recover()).isSuccessful()).isTrue();
-        assertThat(switches(incident, "db2")).isEmpty();
-        assertThat(switches(incident, "db3")).containsExactly("setSemiSyncReplica true");
-        assertThat(switches(incident, "db4")).isEmpty();
-        assertThat(switches(incident, "db5")).containsExactly("setSemiSyncReplica false");
+        assertThat(semiSyncCalls(incident, "db2")).isEmpty();
+        assertThat(semiSyncCalls(incident, "db3")).containsExactly("setSemiSyncReplica true");
+        assertThat(semiSyncCalls(incident, "db4")).isEmpty();
+        assertThat(semiSyncCalls(incident, "db5")).containsExactly("setSemiSyncReplica false");
     }
 
     @Test
-    void onlyTheGeneralPostHooksRun() {
-        Incident incident = semiSync(LOCKED, SemiSyncRule.EXACT);
+    void aSemiSyncAdjustmentRunsOnlyTheDetectionAndPostFailoverHooks() {
+        Incident incident = semiSyncIncident(LOCKED_SEMI_SYNC, SemiSyncRule.EXACT);
         incident.recover();
-        assertThat(incident.points).containsExactly(HookPoint.ON_FAILURE_DETECTION, HookPoint.POST_FAILOVER);
+        assertThat(incident.hookPointsRun).containsExactly(HookPoint.ON_FAILURE_DETECTION, HookPoint.POST_FAILOVER);
     }
 
     @Test
     void anAdjustmentNeverBlocksAFailover() {
-        Incident incident = semiSync(LOCKED, SemiSyncRule.EXACT);
+        Incident incident = semiSyncIncident(LOCKED_SEMI_SYNC, SemiSyncRule.EXACT);
         incident.recover();
         assertThat(incident.record().blocks(RecoveryKind.PRIMARY, key("db1"), "db1:3306"))
                 .isFalse();
@@ -111,19 +112,19 @@ class SettingsAdjustmentTest {
     }
 
     @Test
-    void withoutARuleNothingIsRegistered() {
-        Incident incident = semiSync(LOCKED, SemiSyncRule.ALL);
+    void noRecoveryIsRegisteredIfSemiSyncRecoveryIsDisabled() {
+        Incident incident = semiSyncIncident(LOCKED_SEMI_SYNC, SemiSyncRule.ALL);
         assertThat(incident.recover())
                 .isInstanceOfSatisfying(
                         RecoveryOutcome.NotAttempted.class,
                         refused -> assertThat(refused.reason())
                                 .contains("RecoverLockedSemiSyncMaster or EnforceExactSemiSyncReplicas"));
-        assertThat(incident.log.kinds()).containsExactly("RegisterDetection");
+        assertThat(incident.log.changeTypes()).containsExactly("RegisterDetection");
     }
 
     @Test
     void nothingIsRegisteredIfNoSettingHasToChange() {
-        Incident incident = semiSync("""
+        Incident incident = semiSyncIncident("""
                 db1 primary semi-sync-active wait=2 clients=1
                 + db2 semi-sync-replica priority=3
                 + db3 priority=0
@@ -133,22 +134,22 @@ class SettingsAdjustmentTest {
                         RecoveryOutcome.NotAttempted.class,
                         refused -> assertThat(refused.reason())
                                 .startsWith("db1:3306 waits for 2 acknowledgements and has 1 replica with semi-sync"));
-        assertThat(incident.log.kinds()).containsExactly("RegisterDetection");
+        assertThat(incident.log.changeTypes()).containsExactly("RegisterDetection");
     }
 
     @Test
     void aReadOnlyPrimaryIsMadeWritable() {
-        Incident incident = readOnly("db1 primary read-only\n+ db2", true);
+        Incident incident = readOnlyIncident("db1 primary read-only\n+ db2", true);
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.successor()).contains(key("db1"));
         assertThat(incident.servers.server("db1").isWritable()).isTrue();
-        assertThat(incident.points)
+        assertThat(incident.hookPointsRun)
                 .containsExactly(HookPoint.ON_FAILURE_DETECTION, HookPoint.PRE_FAILOVER, HookPoint.POST_FAILOVER);
     }
 
     @Test
     void semiSyncIsEnabledBeforeTheFirstWrite() {
-        Incident incident = readOnly("db1 primary read-only semi-sync-replica priority=1\n+ db2", true);
+        Incident incident = readOnlyIncident("db1 primary read-only semi-sync-replica priority=1\n+ db2", true);
         incident.recover();
         assertThat(incident.servers.server("db1").calls())
                 .containsSubsequence("setSemiSyncSource true", "setReadOnly false");
@@ -156,7 +157,7 @@ class SettingsAdjustmentTest {
 
     @Test
     void aReadOnlyPrimaryStaysReadOnlyUnlessTheRuleIsOn() {
-        Incident incident = readOnly("db1 primary read-only\n+ db2", false);
+        Incident incident = readOnlyIncident("db1 primary read-only\n+ db2", false);
         assertThat(incident.recover())
                 .isInstanceOfSatisfying(
                         RecoveryOutcome.NotAttempted.class,
@@ -165,8 +166,8 @@ class SettingsAdjustmentTest {
 
     @Test
     void aVetoKeepsThePrimaryReadOnly() {
-        Incident incident = readOnly("db1 primary read-only\n+ db2", true)
-                .hook(HookPoint.PRE_FAILOVER, "exit 1", Duration.ofSeconds(10));
+        Incident incident = readOnlyIncident("db1 primary read-only\n+ db2", true)
+                .withHook(HookPoint.PRE_FAILOVER, "exit 1", Duration.ofSeconds(10));
         assertThat(result(incident.recover()).isSuccessful()).isFalse();
         assertThat(incident.servers.server("db1").isWritable()).isFalse();
     }

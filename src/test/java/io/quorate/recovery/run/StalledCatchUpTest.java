@@ -15,30 +15,30 @@ import org.junit.jupiter.api.Test;
 
 class StalledCatchUpTest {
 
-    private final ExecutorService blocking = Executors.newCachedThreadPool();
+    private final ExecutorService executor = Executors.newCachedThreadPool();
 
     @AfterEach
     void stop() {
-        blocking.shutdownNow();
+        executor.shutdownNow();
     }
 
     @Test
-    void aLargeTransactionThatOnlyTheCandidateReceivedIsWaitedFor() {
-        Incident incident = new Incident(blocking, """
+    void waitsForALargeTransactionIfOnlyTheCandidateReceivedIt() {
+        Incident incident = new Incident(executor, """
                 db1 primary refused gtid=1-905
                 + db2 io-error gtid=1-904 retrieved=1-905
                 + db3 io-error gtid=1-904
                 """);
         FakeServer candidate = incident.servers.server("db2");
-        candidate.holdApplying();
+        candidate.pauseApplier();
         candidate.waitInRealTime();
 
         incident.start(incident.automatic());
         Awaitility.await()
                 .atMost(Duration.ofSeconds(60))
-                .until(() -> incident.steps().stream().anyMatch(step -> step.contains("no progress")));
-        assertThat(incident.servers.writableAndUp()).isZero();
-        candidate.executeTo(BinlogCoordinates.binary("bin.000001", 2000));
+                .until(() -> incident.timeline().stream().anyMatch(step -> step.contains("no progress")));
+        assertThat(incident.servers.countWritableReachableServers()).isZero();
+        candidate.setExecutedCoordinates(BinlogCoordinates.binary("bin.000001", 2000));
         candidate.unblock();
         RecoveryRecord.Result result = Incident.result(incident.await());
 

@@ -48,7 +48,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Recoveries with a stuck replica, and the retries after them, on servers in memory. */
 class StuckReplicaTest {
 
-    private static final String DRAWING = """
+    private static final String TOPOLOGY = """
             db1 primary refused gtid=1-905
             + db2 io-error gtid=1-905
             + db3 io-error gtid=1-900
@@ -69,13 +69,13 @@ class StuckReplicaTest {
               + db5 io-error gtid=1-900
             """;
 
-    private static final ExecutorService BLOCKING = Executors.newCachedThreadPool();
+    private static final ExecutorService EXECUTOR = Executors.newCachedThreadPool();
 
-    private Incident incident = incident(DRAWING);
+    private Incident incident = incident(TOPOLOGY);
 
     @AfterAll
     static void stop() {
-        BLOCKING.shutdownNow();
+        EXECUTOR.shutdownNow();
     }
 
     @ParameterizedTest
@@ -86,7 +86,7 @@ class StuckReplicaTest {
         RecoveryRecord.Result result = result(incident.recover());
 
         assertThat(result.errors()).isEmpty();
-        assertFollows("db3", "db2");
+        assertReplicatesFrom("db3", "db2");
         assertThat(server("db3").calls()).doesNotContain("stop BOTH");
     }
 
@@ -99,12 +99,12 @@ class StuckReplicaTest {
 
         assertThat(result.isSuccessful()).isTrue();
         assertThat(result.lostReplicas()).isEmpty();
-        assertThat(incident.points).contains(HookPoint.POST_FAILOVER);
+        assertThat(incident.hookPointsRun).contains(HookPoint.POST_FAILOVER);
         assertThat(incident.log.state().keyValues().pairs()).containsEntry("mysql/master/orders", "db2:3306");
-        assertFollows("db4", "db2");
+        assertReplicatesFrom("db4", "db2");
         released.complete(true);
         retryUntil("db3", State.REJOINED);
-        assertFollows("db3", "db2");
+        assertReplicatesFrom("db3", "db2");
     }
 
     @Test
@@ -112,56 +112,57 @@ class StuckReplicaTest {
         server("db2").before("reset", () -> server("db3").block(Blockage.BACKUP_LOCK));
         assertThat(result(incident.recover()).lostReplicas()).isEmpty();
         incident.log.loseLeadership();
-        attempt("db3");
+        runOneRetry("db3");
         assertThat(server("db3").source()).contains(key("db1"));
 
-        incident.log.lead(9);
+        incident.log.becomeLeader(9);
 
         retryUntil("db3", State.REJOINED);
-        assertFollows("db3", "db2");
+        assertReplicatesFrom("db3", "db2");
     }
 
     @Test
     void noStatementQueuesBehindAnUnfinishedStop() {
-        leavePending();
+        failOverLeavingDb3Pending();
         server("db3").block(Blockage.STOP_PENDING);
-        int before = server("db3").calls().size();
+        int earlierCallCount = server("db3").calls().size();
 
-        attempt("db3");
+        runOneRetry("db3");
 
-        assertThat(server("db3").calls().stream().skip(before)).containsOnly("probe");
+        assertThat(server("db3").calls().stream().skip(earlierCallCount)).containsOnly("probe");
         assertThat(status("db3").state()).isEqualTo(State.REPOINT_PENDING);
     }
 
     @Test
     void aPendingReplicaInMaintenanceIsLeftAlone() {
-        leavePending();
+        failOverLeavingDb3Pending();
         incident.log.propose(
                 new MetadataChange.BeginMaintenance(key("db3"), "dba", "restore", Instant.now(), Optional.empty()));
 
-        attempt("db3");
+        runOneRetry("db3");
 
         assertThat(server("db3").source()).contains(key("db1"));
     }
 
     @Test
-    void aPendingReplicaThatAnOperatorMovedStaysThere() throws ServerException {
-        leavePending();
-        try (ServerGateway line = incident.servers.forOperations(key("db3"))) {
-            line.stopReplication("", ReplicationThreads.BOTH);
-            line.changeSource("", new SourceChange(key("db4"), SourceChange.Positioning.ORACLE_GTID, Optional.empty()));
-            line.startReplication("", ReplicationThreads.BOTH);
+    void aPendingReplicaKeepsTheSourceThatAnOperatorGaveIt() throws ServerException {
+        failOverLeavingDb3Pending();
+        try (ServerGateway gateway = incident.servers.forOperations(key("db3"))) {
+            gateway.stopReplication("", ReplicationThreads.BOTH);
+            gateway.changeSource(
+                    "", new SourceChange(key("db4"), SourceChange.Positioning.ORACLE_GTID, Optional.empty()));
+            gateway.startReplication("", ReplicationThreads.BOTH);
         }
 
         retryUntil("db3", State.REJOINED);
 
-        assertFollows("db3", "db4");
+        assertReplicatesFrom("db3", "db4");
     }
 
     @Test
     void aPendingReplicaThatAnOperatorHadStoppedStaysStopped() {
-        incident = incident(DRAWING.replace("db3 io-error", "db3 stopped"));
-        leavePending();
+        incident = incident(TOPOLOGY.replace("db3 io-error", "db3 stopped"));
+        failOverLeavingDb3Pending();
 
         retryUntil("db3", State.REJOINED);
 
@@ -176,36 +177,36 @@ class StuckReplicaTest {
             0-1-905,0-3-906 | true
             0-1-906,7-3-1 | false
             """)
-    void aPendingMariaDbReplicaFollowsDespiteItsOwnErrantTransactions(String executed, boolean follows) {
-        leavePending();
+    void aPendingMariaDbReplicaFollowsDespiteItsOwnErrantTransactions(String executed, boolean isRepointed) {
+        failOverLeavingDb3Pending();
         RecoveryRecord recovery = incident.log
                 .state()
                 .recoveries()
                 .recovery(status("db3").recoveryUid())
                 .orElseThrow();
-        Topology now = Topologies.parse("""
+        Topology currentTopology = Topologies.parse("""
                 * mariadb
                 db1 primary refused gtid=0-1-906
                 + db2 gtid=0-1-905
                 + db3 io-error gtid=%s
                 """.formatted(executed));
         RetryPlanner planner = new RetryPlanner(
-                recovery, incident.surroundings().policies().of("db1:3306").recovery(), Optional.empty());
+                recovery, incident.services().policies().of("db1:3306").recovery(), Optional.empty());
 
         RetryPlanner.Decision decision = planner.decide(
-                now.member(key("db3")).flatMap(Member::instance).orElseThrow(),
+                currentTopology.member(key("db3")).flatMap(Member::instance).orElseThrow(),
                 Optional.empty(),
-                now.member(key("db2")).flatMap(Member::instance),
+                currentTopology.member(key("db2")).flatMap(Member::instance),
                 true);
 
-        assertThat(decision).isInstanceOf(follows ? RetryPlanner.Run.class : RetryPlanner.GiveUp.class);
+        assertThat(decision).isInstanceOf(isRepointed ? RetryPlanner.Run.class : RetryPlanner.GiveUp.class);
     }
 
     @Test
-    void aHungReplicaThatWakesWithMoreThanTheNewPrimaryIsNotTouched() {
+    void aHungReplicaIsNotRepointedIfItResumesAheadOfTheNewPrimary() {
         server("db2").failOn("readStatus", ProbeFailure.Kind.TIMEOUT);
         assertThat(result(incident.recover()).successor()).contains(key("db4"));
-        server("db2").mend("readStatus");
+        server("db2").stopFailing("readStatus");
 
         retryUntil("db2", State.LOST);
 
@@ -214,8 +215,8 @@ class StuckReplicaTest {
 
     @ParameterizedTest
     @EnumSource(names = {"TIMEOUT", "SERVER_ERROR"})
-    void transactionsOfACandidateThatCannotStopAreFetchedFromIt(ProbeFailure.Kind failure) {
-        incident.meanwhile.put(HookPoint.FENCING, () -> server("db2").failOn("stop", failure));
+    void aCandidateThatCannotBeStoppedServesAsADonor(ProbeFailure.Kind failure) {
+        incident.duringHook.put(HookPoint.FENCING, () -> server("db2").failOn("stop", failure));
 
         RecoveryRecord.Result result = result(incident.recover());
 
@@ -240,20 +241,20 @@ class StuckReplicaTest {
 
     @ParameterizedTest
     @CsvSource({"APPLIER_WAITING, db2", "APPLIER_WAITING, db3", "GLOBAL_READ_LOCK, db3", "BACKUP_LOCK, db3"})
-    void ofSeveralBlockedReplicasTheFirstToBecomeFreeIsPromoted(Blockage cause, String freed) {
+    void promotesTheFirstReplicaToUnblockIfAllAreBlocked(Blockage cause, String unblockedReplica) {
         incident = incident(TWO_WITH_BACKLOG);
         server("db2").block(cause);
         server("db3").block(cause);
         var unused = CompletableFuture.runAsync(
                 () -> {
-                    Awaitility.await().until(() -> server(freed).blockageChecks() > 2);
-                    server(freed).unblock();
+                    Awaitility.await().until(() -> server(unblockedReplica).blockageChecks() > 2);
+                    server(unblockedReplica).unblock();
                 },
-                BLOCKING);
+                EXECUTOR);
 
         RecoveryRecord.Result result = result(incident.recover());
 
-        assertThat(result.successor()).contains(key(freed));
+        assertThat(result.successor()).contains(key(unblockedReplica));
         assertThat(result.isSuccessful()).isTrue();
     }
 
@@ -268,7 +269,7 @@ class StuckReplicaTest {
     }
 
     @Test
-    void theWaitForAFreeReplicaEndsWithTheLeadership() {
+    void stopsWaitingForBlockedReplicasWhenTheLeadershipIsLost() {
         incident = incident(TWO_WITH_BACKLOG);
         server("db2").block(Blockage.APPLIER_WAITING);
         server("db3").block(Blockage.APPLIER_WAITING);
@@ -277,22 +278,22 @@ class StuckReplicaTest {
                     Awaitility.await().until(() -> server("db3").blockageChecks() > 2);
                     incident.log.loseLeadership();
                 },
-                BLOCKING);
+                EXECUTOR);
 
         incident.recover();
 
         assertThat(server("db3").blockageChecks()).isGreaterThan(2);
-        assertThat(incident.servers.writableAndUp()).isZero();
+        assertThat(incident.servers.countWritableReachableServers()).isZero();
     }
 
     @Test
     void nothingIsPromotedWhileOnlyABlockedRelayLogHoldsTransactions() {
-        incident = incident(DRAWING.replace("db2 io-error gtid=1-905", "db2 io-error gtid=1-900 retrieved=1-905"));
+        incident = incident(TOPOLOGY.replace("db2 io-error gtid=1-905", "db2 io-error gtid=1-900 retrieved=1-905"));
         server("db2").block(Blockage.APPLIER_WAITING);
 
         assertThat(result(incident.recover()).successor()).isEmpty();
 
-        assertThat(incident.servers.writableAndUp()).isZero();
+        assertThat(incident.servers.countWritableReachableServers()).isZero();
         assertThat(server("db2").calls()).noneMatch(call -> call.startsWith("changeSource") || call.equals("reset"));
     }
 
@@ -304,14 +305,14 @@ class StuckReplicaTest {
         "semi-sync-timeout=1h clients=0 no-wait-without-replicas, true",
         "semi-sync-timeout=10s clients=0, true"
     })
-    void successRequiresThatSemiSyncLetsThePrimaryCommit(String semiSync, boolean isSuccessful) {
+    void aFailoverIsUnsuccessfulIfSemiSyncWouldBlockTheNewPrimarysCommits(String semiSync, boolean isSuccessful) {
         incident = incident("db1 primary refused\n+ db2 io-error semi-sync-active " + semiSync);
 
         RecoveryRecord.Result result = result(incident.recover());
 
         assertThat(result.isSuccessful()).isEqualTo(isSuccessful);
         assertThat(result.successor()).contains(key("db2"));
-        assertThat(incident.points).contains(HookPoint.POST_PRIMARY_FAILOVER);
+        assertThat(incident.hookPointsRun).contains(HookPoint.POST_PRIMARY_FAILOVER);
         assertThat(server("db2").calls()).doesNotContain("setSemiSyncSource false");
     }
 
@@ -345,27 +346,30 @@ class StuckReplicaTest {
     }
 
     @Test
-    void aSilentPrimaryGetsTheWholeStallTimeWhileAReplicaCouldAcknowledgeForIt() {
-        String drawing = """
+    void waitsTheFullStallPeriodIfASemiSyncReplicaCannotBeStopped() {
+        String topologyText = """
                 db1 primary unreachable failing=7s semi-sync-active semi-sync-timeout=1h gtid=1-905
                 + db2 io-error semi-sync-replica gtid=1-905
                 + db3 io-error semi-sync-replica gtid=1-900
                 """;
-        incident = incident(drawing);
+        incident = incident(topologyText);
         server("db3").failOn("stop", ProbeFailure.Kind.TIMEOUT);
         CompletableFuture<Instant> promotedAt = new CompletableFuture<>();
         server("db2").before("reset", () -> promotedAt.complete(Instant.now()));
-        Instant now = Instant.now();
+        Instant currentTopology = Instant.now();
 
         incident.recover(RecoveryRequest.automatic(
-                Incident.UID, incident.failure(), Optional.of(RecoveryKind.PRIMARY), Topologies.parse(drawing, now)));
+                Incident.UID,
+                incident.failure(),
+                Optional.of(RecoveryKind.PRIMARY),
+                Topologies.parse(topologyText, currentTopology)));
 
-        assertThat(promotedAt.getNow(Instant.MIN)).isAfterOrEqualTo(now.plusSeconds(1));
+        assertThat(promotedAt.getNow(Instant.MIN)).isAfterOrEqualTo(currentTopology.plusSeconds(1));
     }
 
     @Test
     void aCatchUpEndsAsSoonAsTheSqlThreadFails() {
-        server("db3").diverge();
+        server("db3").failOnNextTransaction();
 
         assertThat(result(incident.recover(incident.forced(Optional.of("db3")))).successor())
                 .isEmpty();
@@ -376,7 +380,7 @@ class StuckReplicaTest {
     }
 
     @Test
-    void aPrimaryUnderAGlobalReadLockIsNoSuccess() {
+    void aFailoverIsUnsuccessfulIfTheSuccessorHasAGlobalReadLock() {
         incident = incident("db1 primary refused\n+ db2 io-error");
         server("db2").block(Blockage.GLOBAL_READ_LOCK);
 
@@ -388,7 +392,7 @@ class StuckReplicaTest {
 
     @Test
     void aBlockedReplicaDoesNotReplaceAnIntermediateSource() {
-        intermediate(INTERMEDIATE);
+        useIntermediateFailure(INTERMEDIATE);
         server("db3").block(Blockage.APPLIER_WAITING);
 
         assertThat(result(incident.recover()).errors()).isEmpty();
@@ -400,47 +404,48 @@ class StuckReplicaTest {
 
     @Test
     void aStuckReplicaOfAnIntermediateSourceFollowsLater() {
-        intermediate(INTERMEDIATE + "+ db6\n");
+        useIntermediateFailure(INTERMEDIATE + "+ db6\n");
         CompletableFuture<Boolean> released = new CompletableFuture<>();
         server("db3").before("stop", released::join);
 
         RecoveryRecord.Result result = result(incident.recover());
 
         assertThat(result.lostReplicas()).isEmpty();
-        assertThat(incident.points).contains(HookPoint.POST_INTERMEDIATE_FAILOVER);
-        assertFollows("db4", "db6");
+        assertThat(incident.hookPointsRun).contains(HookPoint.POST_INTERMEDIATE_FAILOVER);
+        assertReplicatesFrom("db4", "db6");
         released.complete(true);
         retryUntil("db3", State.REJOINED);
-        assertFollows("db3", "db6");
+        assertReplicatesFrom("db3", "db6");
     }
 
-    private static Incident incident(String drawing) {
-        Incident incident = new Incident(BLOCKING, drawing);
+    private static Incident incident(String topologyText) {
+        Incident incident = new Incident(EXECUTOR, topologyText);
         incident.log.propose(new FleetChange.Discover(new TreeSet<>(List.of(key("db2"), key("db3")))));
         return incident;
     }
 
-    private void intermediate(String drawing) {
-        incident = incident(drawing).of(RecoveryKind.INTERMEDIATE_SOURCE, "DeadIntermediateMaster", "db2");
+    private void useIntermediateFailure(String topologyText) {
+        incident =
+                incident(topologyText).withFailure(RecoveryKind.INTERMEDIATE_SOURCE, "DeadIntermediateMaster", "db2");
         incident.policy =
                 RecoveryPolicy.DEFAULT.with(RecoveryPolicy.Scope.DEFAULT.withIntermediateSources(ClusterFilter.ALL));
     }
 
-    private static void failFirstStop(FakeServer connecting) {
-        connecting.before("stop", () -> {
-            connecting.failOn("stop", ProbeFailure.Kind.TIMEOUT);
-            connecting.before("readStatus", () -> connecting.mend("stop"));
+    private static void failFirstStop(FakeServer replica) {
+        replica.before("stop", () -> {
+            replica.failOn("stop", ProbeFailure.Kind.TIMEOUT);
+            replica.before("readStatus", () -> replica.stopFailing("stop"));
         });
     }
 
-    private void leavePending() {
+    private void failOverLeavingDb3Pending() {
         server("db3").block(Blockage.STOP_PENDING);
         incident.recover();
         server("db3").unblock();
         assertThat(status("db3").state()).isEqualTo(State.REPOINT_PENDING);
     }
 
-    private void attempt(String replica) {
+    private void runOneRetry(String replica) {
         assertThat(status(replica).state()).isEqualTo(State.REPOINT_PENDING);
         Reconciler reconciler = reconciler();
         reconciler.tick();
@@ -448,15 +453,15 @@ class StuckReplicaTest {
     }
 
     private Reconciler reconciler() {
-        return Reconcilers.of(incident.surroundings(), key -> Optional.empty());
+        return Reconcilers.of(incident.services(), key -> Optional.empty());
     }
 
-    private void retryUntil(String replica, State wanted) {
+    private void retryUntil(String replica, State expectedState) {
         assertThat(status(replica).state()).isEqualTo(State.REPOINT_PENDING);
         Reconciler reconciler = reconciler();
         Awaitility.await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
             reconciler.tick();
-            assertThat(status(replica).state()).as("%s", incident.steps()).isEqualTo(wanted);
+            assertThat(status(replica).state()).as("%s", incident.timeline()).isEqualTo(expectedState);
         });
     }
 
@@ -468,8 +473,8 @@ class StuckReplicaTest {
         return incident.servers.server(name);
     }
 
-    private void assertFollows(String replica, String source) {
-        assertThat(server(replica).source()).as("%s", incident.steps()).contains(key(source));
+    private void assertReplicatesFrom(String replica, String source) {
+        assertThat(server(replica).source()).as("%s", incident.timeline()).contains(key(source));
         assertThat(server(replica).isReplicating()).isTrue();
     }
 }

@@ -10,20 +10,20 @@ import org.junit.jupiter.api.Test;
 
 class SuccessorPublicationTest {
 
-    private static final ExecutorService BLOCKING = Executors.newCachedThreadPool();
+    private static final ExecutorService EXECUTOR = Executors.newCachedThreadPool();
 
-    private final Incident incident = new Incident(BLOCKING, """
+    private final Incident incident = new Incident(EXECUTOR, """
             db1 refused gtid=1-905
             + db2 io-error gtid=1-905
             """);
 
     @AfterAll
     static void stop() {
-        BLOCKING.shutdownNow();
+        EXECUTOR.shutdownNow();
     }
 
     @Test
-    void aKeyThatIsTooLongDoesNotKeepTheOthersOnTheDeadPrimary() {
+    void publishesTheOtherKeysIfOneKeyIsTooLong() {
         incident.alias = "a".repeat(495);
 
         incident.recover();
@@ -38,6 +38,6 @@ class SuccessorPublicationTest {
 
         assertThat(Incident.result(incident.recover()).successor()).contains(Topologies.key("db2"));
 
-        assertThat(incident.steps()).anyMatch(step -> step.contains("mysql/master/aaa"));
+        assertThat(incident.timeline()).anyMatch(step -> step.contains("mysql/master/aaa"));
     }
 }

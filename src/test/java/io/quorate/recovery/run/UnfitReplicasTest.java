@@ -26,11 +26,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 class UnfitReplicasTest {
 
     private static final int RUNS = 50;
-    private static final ExecutorService BLOCKING = Executors.newCachedThreadPool();
+    private static final ExecutorService EXECUTOR = Executors.newCachedThreadPool();
 
     @AfterAll
     static void stop() {
-        BLOCKING.shutdownNow();
+        EXECUTOR.shutdownNow();
     }
 
     static List<Long> seeds() {
@@ -41,12 +41,14 @@ class UnfitReplicasTest {
     @MethodSource("seeds")
     void aFailoverLosesNoReplicaOrTransactionWithoutReportingIt(long seed) {
         String topology = randomTopology(new Random(seed));
-        Incident incident = new Incident(BLOCKING, topology);
+        Incident incident = new Incident(EXECUTOR, topology);
 
         RecoveryOutcome outcome = incident.recover();
 
-        String description = "seed " + seed + "\n" + topology + String.join("\n", incident.steps());
-        assertThat(incident.servers.writableAndUp()).as(description).isLessThanOrEqualTo(1);
+        String description = "seed " + seed + "\n" + topology + String.join("\n", incident.timeline());
+        assertThat(incident.servers.countWritableReachableServers())
+                .as(description)
+                .isLessThanOrEqualTo(1);
         if (outcome instanceof RecoveryOutcome.Completed completed
                 && completed.result().successor().isPresent()) {
             assertLossesAreReported(incident, completed.result(), description);
@@ -58,13 +60,15 @@ class UnfitReplicasTest {
     void aFaultDuringTheFailoverNeverLeavesTwoWritableServers(long seed) {
         Random random = new Random(seed);
         String topology = randomTopology(random);
-        Incident incident = new Incident(BLOCKING, topology);
+        Incident incident = new Incident(EXECUTOR, topology);
         injectFault(incident, random);
 
         RecoveryOutcome outcome = incident.recover();
 
-        String description = "seed " + seed + "\n" + topology + String.join("\n", incident.steps());
-        assertThat(incident.servers.writableAndUp()).as(description).isLessThanOrEqualTo(1);
+        String description = "seed " + seed + "\n" + topology + String.join("\n", incident.timeline());
+        assertThat(incident.servers.countWritableReachableServers())
+                .as(description)
+                .isLessThanOrEqualTo(1);
         if (outcome instanceof RecoveryOutcome.Completed completed) {
             completed
                     .result()
@@ -81,14 +85,16 @@ class UnfitReplicasTest {
         List<InstanceKey> replicas = incident.failure().replicas();
         FakeServer server = incident.servers.server(pick(random, replicas).host());
         if (random.nextInt(3) == 0) {
-            server.before(pick(random, List.of("stop", "reset", "readStatus")), incident.servers.server("db1")::comeUp);
+            server.before(
+                    pick(random, List.of("stop", "reset", "readStatus")),
+                    incident.servers.server("db1")::makeReachable);
             return;
         }
         String call = pick(
                 random,
                 List.of("stop", "reset", "setReadOnly", "changeSource", "start", "readStatus", "awaitExecuted"));
         if (random.nextBoolean()) {
-            server.before(call, server::die);
+            server.before(call, server::makeUnreachable);
         } else {
             server.failOn(call, pick(random, List.of(ProbeFailure.Kind.SERVER_ERROR, ProbeFailure.Kind.TIMEOUT)));
         }
@@ -154,7 +160,7 @@ class UnfitReplicasTest {
         return text.toString();
     }
 
-    private static String sometimes(Random random, int oneIn, String trait) {
-        return random.nextInt(oneIn) == 0 ? trait : "";
+    private static String sometimes(Random random, int oneIn, String attribute) {
+        return random.nextInt(oneIn) == 0 ? attribute : "";
     }
 }

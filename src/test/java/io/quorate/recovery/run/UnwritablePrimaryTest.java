@@ -19,26 +19,27 @@ import org.junit.jupiter.api.Test;
 /** A reachable primary that cannot commit is replaced only after its writes have been stopped. */
 class UnwritablePrimaryTest {
 
-    private static final ExecutorService BLOCKING = Executors.newCachedThreadPool();
+    private static final ExecutorService EXECUTOR = Executors.newCachedThreadPool();
 
     @AfterAll
     static void stop() {
-        BLOCKING.shutdownNow();
+        EXECUTOR.shutdownNow();
     }
 
-    private final Incident incident = new Incident(BLOCKING, """
+    private final Incident incident =
+            new Incident(EXECUTOR, """
                     db1 primary gtid=1-905
                     + db2 gtid=1-905
                     + db3 gtid=1-900
-                    """).of(RecoveryKind.PRIMARY, "MasterCannotWrite", "db1");
+                    """).withFailure(RecoveryKind.PRIMARY, "MasterCannotWrite", "db1");
     private final FakeServer primary = incident.servers.server("db1");
 
     @Test
-    void isSetReadOnlyFirstAlthoughItAnswers() {
+    void thePrimaryIsReplacedWithoutOfflineModeIfItCanBeSetReadOnly() {
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.successor()).contains(Topologies.key("db2"));
-        assertThat(incident.servers.writableAndUp()).isEqualTo(1);
-        assertThat(primary.calls()).noneMatch(call -> call.startsWith("turnAway"));
+        assertThat(incident.servers.countWritableReachableServers()).isEqualTo(1);
+        assertThat(primary.calls()).noneMatch(call -> call.startsWith("setOfflineMode"));
     }
 
     @Test
@@ -46,14 +47,14 @@ class UnwritablePrimaryTest {
         primary.failOn("setReadOnly", ProbeFailure.Kind.TIMEOUT);
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.successor()).contains(Topologies.key("db2"));
-        assertThat(incident.steps()).anyMatch(s -> s.startsWith("db1:3306: enable offline_mode"));
-        assertThat(incident.servers.writableAndUp()).isEqualTo(1);
+        assertThat(incident.timeline()).anyMatch(s -> s.startsWith("db1:3306: enable offline_mode"));
+        assertThat(incident.servers.countWritableReachableServers()).isEqualTo(1);
     }
 
     @Test
-    void isNotReplacedIfNeitherReadOnlyNorOfflineModeCanBeSet() {
+    void thePrimaryIsNotReplacedIfNeitherReadOnlyNorOfflineModeCanBeSet() {
         primary.failOn("setReadOnly", ProbeFailure.Kind.TIMEOUT);
-        primary.failOn("turnAway", ProbeFailure.Kind.SERVER_ERROR);
+        primary.failOn("setOfflineMode", ProbeFailure.Kind.SERVER_ERROR);
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.successor()).isEmpty();
         assertThat(result.errors()).anyMatch(error -> error.contains("no replica is promoted"));
@@ -63,38 +64,39 @@ class UnwritablePrimaryTest {
     }
 
     @Test
-    void isMadeWritableAgainIfNoReplicaCanBePromoted() {
+    void thePrimaryIsMadeWritableAgainIfNoReplicaCanBePromoted() {
         primary.failOn("setReadOnly", ProbeFailure.Kind.TIMEOUT);
         for (String replica : new String[] {"db2", "db3"}) {
             incident.servers.server(replica).failOn("stop", ProbeFailure.Kind.SERVER_ERROR);
         }
         assertThat(result(incident.recover()).successor()).isEmpty();
-        assertThat(primary.calls()).contains("turnAway true", "turnAway false");
+        assertThat(primary.calls()).contains("setOfflineMode true", "setOfflineMode false");
         assertThat(primary.isWritable()).isTrue();
     }
 
     @Test
-    void isMadeWritableAgainIfAFencingHookVetoes() {
+    void thePrimaryIsMadeWritableAgainIfAFencingHookVetoes() {
         primary.failOn("setReadOnly", ProbeFailure.Kind.TIMEOUT);
-        incident.hook(HookPoint.FENCING, "exit 1", Duration.ofSeconds(10));
+        incident.withHook(HookPoint.FENCING, "exit 1", Duration.ofSeconds(10));
         assertThat(result(incident.recover()).successor()).isEmpty();
-        assertThat(primary.calls()).contains("turnAway true", "turnAway false");
+        assertThat(primary.calls()).contains("setOfflineMode true", "setOfflineMode false");
         assertThat(primary.isWritable()).isTrue();
     }
 
     @Test
     void theNextLeaderDisablesOfflineMode() {
         primary.failOn("setReadOnly", ProbeFailure.Kind.TIMEOUT);
-        primary.before("turnAway", incident.log::loseLeadership);
+        primary.before("setOfflineMode", incident.log::loseLeadership);
         incident.recover();
         assertThat(primary.isWritable()).isFalse();
 
         for (String replica : new String[] {"db2", "db3"}) {
             incident.servers.server(replica).failOn("stop", ProbeFailure.Kind.SERVER_ERROR);
         }
-        incident.log.lead(9);
-        Topology now = incident.servers.observed("db1:3306", Topologies.NOW);
-        RecoveryOutcome outcome = incident.recover(RecoveryRequest.resuming("uid-2", incident.record(), now));
+        incident.log.becomeLeader(9);
+        Topology currentTopology = incident.servers.observedTopology("db1:3306", Topologies.NOW);
+        RecoveryOutcome outcome =
+                incident.recover(RecoveryRequest.resuming("uid-2", incident.record(), currentTopology));
         assertThat(result(outcome).successor()).isEmpty();
         assertThat(primary.isWritable()).isTrue();
     }
@@ -102,13 +104,14 @@ class UnwritablePrimaryTest {
     @Test
     void theNextLeaderDisablesOfflineModeEvenIfNoReplicaAnswers() {
         primary.failOn("setReadOnly", ProbeFailure.Kind.TIMEOUT);
-        primary.before("turnAway", incident.log::loseLeadership);
+        primary.before("setOfflineMode", incident.log::loseLeadership);
         incident.recover();
-        incident.servers.server("db2").die();
-        incident.servers.server("db3").die();
-        incident.log.lead(9);
-        Topology now = incident.servers.observed("db1:3306", Topologies.NOW);
-        RecoveryOutcome outcome = incident.recover(RecoveryRequest.resuming("uid-2", incident.record(), now));
+        incident.servers.server("db2").makeUnreachable();
+        incident.servers.server("db3").makeUnreachable();
+        incident.log.becomeLeader(9);
+        Topology currentTopology = incident.servers.observedTopology("db1:3306", Topologies.NOW);
+        RecoveryOutcome outcome =
+                incident.recover(RecoveryRequest.resuming("uid-2", incident.record(), currentTopology));
         assertThat(result(outcome).successor()).isEmpty();
         assertThat(primary.isWritable()).isTrue();
     }

@@ -17,14 +17,14 @@ final class Writer implements AutoCloseable {
     private final SandboxServer server;
     private final AtomicBoolean isStopped = new AtomicBoolean();
     private final AtomicInteger rows = new AtomicInteger();
-    private final Future<?> writing;
+    private final Future<?> writerTask;
 
     private Writer(SandboxServer server, ExecutorService executor) {
         this.server = server;
-        this.writing = executor.submit(this::write);
+        this.writerTask = executor.submit(this::write);
     }
 
-    static Writer on(SandboxServer server, ExecutorService executor) {
+    static Writer start(SandboxServer server, ExecutorService executor) {
         return new Writer(server, executor);
     }
 
@@ -40,13 +40,13 @@ final class Writer implements AutoCloseable {
         }
     }
 
-    void awaitRows(int wanted) {
-        Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> rows.get() >= wanted);
+    void awaitRows(int count) {
+        Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> rows.get() >= count);
     }
 
     @Override
     public void close() throws Exception {
         isStopped.set(true);
-        writing.get();
+        writerTask.get();
     }
 }

@@ -48,46 +48,48 @@ class BackupTest {
     @Test
     void bitFlipIsRefusedOrLeavesTheStateUnchanged() throws IOException {
         byte[] intact = bytes(BACKUP);
-        int refused = 0;
+        int refusedCount = 0;
         for (int bit = 0; bit < intact.length * 8; bit++) {
             byte[] damaged = intact.clone();
             damaged[bit / 8] ^= (byte) (1 << (bit % 8));
             try {
                 assertThat(Backup.read(new ByteArrayInputStream(damaged))).isEqualTo(BACKUP);
             } catch (Backup.Unreadable e) {
-                refused++;
+                refusedCount++;
             }
         }
-        assertThat(refused).as("every bit flip is refused, except in bits that gzip does not check").isGreaterThan(intact.length * 7);
+        assertThat(refusedCount)
+                .as("every bit flip is refused, except in bits that gzip does not check")
+                .isGreaterThan(intact.length * 7);
     }
 
     @Test
     void refusesOtherFilesAndNewerFormats() throws IOException {
-        byte[] plain = new GZIPInputStream(new ByteArrayInputStream(bytes(BACKUP))).readAllBytes();
-        assertRefused(plain);
+        byte[] uncompressed = new GZIPInputStream(new ByteArrayInputStream(bytes(BACKUP))).readAllBytes();
+        assertRefused(uncompressed);
         assertRefused(gzip(new byte[100]));
-        plain[19] = 99;
-        assertThatThrownBy(() -> Backup.read(new ByteArrayInputStream(gzip(plain))))
+        uncompressed[19] = 99;
+        assertThatThrownBy(() -> Backup.read(new ByteArrayInputStream(gzip(uncompressed))))
                 .isInstanceOf(Backup.Unreadable.class)
                 .hasMessageContaining("99");
     }
 
-    private static byte[] gzip(byte[] plain) throws IOException {
+    private static byte[] gzip(byte[] uncompressed) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try (GZIPOutputStream gzip = new GZIPOutputStream(out)) {
-            gzip.write(plain);
+            gzip.write(uncompressed);
         }
         return out.toByteArray();
     }
 
     @Test
     void refusesAStateBeyondTheMemoryLimit() throws IOException {
-        byte[] small = bytes(Backup.of(
+        byte[] compressedBackup = bytes(Backup.of(
                 new MetadataChange.PutTag(key("db1"), "t", "x".repeat(500_000))
                         .applyTo(ReplicatedState.EMPTY)
                         .state(),
                 NOW));
-        assertThatThrownBy(() -> Backup.read(new ByteArrayInputStream(small), 100_000))
+        assertThatThrownBy(() -> Backup.read(new ByteArrayInputStream(compressedBackup), 100_000))
                 .isInstanceOf(Backup.Unreadable.class)
                 .hasMessageContaining("-Xmx");
     }

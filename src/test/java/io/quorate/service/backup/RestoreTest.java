@@ -56,12 +56,12 @@ class RestoreTest {
 
     private static final Instant LATER = NOW.plusSeconds(3600);
 
-    private final FakeLog saved = new FakeLog();
-    private final FakeLog log = new FakeLog();
+    private final FakeLog originalLog = new FakeLog();
+    private final FakeLog restoredLog = new FakeLog();
     private Topology live = Topologies.parse("db1 primary\n+ db2\n+ db3");
 
-    private RestoreDocument restore(boolean replaces) {
-        return restoreInto(log).run(Backup.of(saved.state(), NOW), replaces);
+    private RestoreDocument restore(boolean replaceExisting) {
+        return restoreInto(restoredLog).run(Backup.of(originalLog.state(), NOW), replaceExisting);
     }
 
     private Restore restoreInto(FakeLog target) {
@@ -88,9 +88,9 @@ class RestoreTest {
     }
 
     @BeforeEach
-    void fill() {
+    void populateOriginalLog() {
         apply(
-                saved,
+                originalLog,
                 new RecoveryChange.MigrateServerStatuses(NOW),
                 new FleetChange.Discover(keys("db1", "db2", "db3")),
                 new ClusterChange.Identify("db1:3306", "c-1", "shop", keys("db1", "db2", "db3")),
@@ -110,13 +110,13 @@ class RestoreTest {
                         NOW, List.of(new TopologySnapshot.Placement(key("db1"), Optional.empty(), "db1:3306")))),
                 new RecoveryChange.SetRecoveriesDisabled(true),
                 put("k", "old"));
-        apply(log, new RecoveryChange.MigrateServerStatuses(NOW));
+        apply(restoredLog, new RecoveryChange.MigrateServerStatuses(NOW));
     }
 
     private void failOver() {
-        String uid = new PastRecoveries(saved).recovered("db1", "db2");
+        String uid = new PastRecoveries(originalLog).addCompleted("db1", "db2");
         apply(
-                saved,
+                originalLog,
                 new RecoveryChange.RecordSteps(uid, List.of(new RecoveryChange.RecordSteps.Step(NOW, "promoted"))),
                 new ClusterChange.Follow("db1:3306", "db2:3306", ""),
                 new MetadataChange.BeginDowntime(
@@ -125,13 +125,13 @@ class RestoreTest {
 
     @Test
     void restoresTheWholeStateIntoAnEmptyStoreIdempotently() {
-        RestoreDocument preview = restoreInto(log).preview(Backup.of(saved.state(), NOW), false);
-        assertThat(restoreInto(log).isStoreEmpty()).isTrue();
+        RestoreDocument preview = restoreInto(restoredLog).preview(Backup.of(originalLog.state(), NOW), false);
+        assertThat(restoreInto(restoredLog).isStoreEmpty()).isTrue();
         assertThat(restore(false)).isEqualTo(preview);
-        assertThat(log.state()).isEqualTo(saved.state());
-        List<Change> proposed = log.proposed();
+        assertThat(restoredLog.state()).isEqualTo(originalLog.state());
+        List<Change> proposed = restoredLog.proposed();
         assertThat(restore(true).restored()).isEmpty();
-        assertThat(log.proposed()).isEqualTo(proposed);
+        assertThat(restoredLog.proposed()).isEqualTo(proposed);
     }
 
     @Test
@@ -139,31 +139,34 @@ class RestoreTest {
         failOver();
         live = Topologies.parse("db2 primary\n+ db3");
         restore(false);
-        for (int count = 1; count < log.proposed().size(); count++) {
+        for (int count = 1; count < restoredLog.proposed().size(); count++) {
             FakeLog partial = new FakeLog();
-            apply(partial, log.proposed().subList(0, count).toArray(Change[]::new));
+            apply(partial, restoredLog.proposed().subList(0, count).toArray(Change[]::new));
             if (!partial.state().fleet().known().isEmpty()) {
-                assertThat(partial.state().notes()).isEqualTo(log.state().notes());
-                assertThat(partial.state().recoveries()).isEqualTo(log.state().recoveries());
-                assertThat(partial.state().clusters()).isEqualTo(log.state().clusters());
+                assertThat(partial.state().notes())
+                        .isEqualTo(restoredLog.state().notes());
+                assertThat(partial.state().recoveries())
+                        .isEqualTo(restoredLog.state().recoveries());
+                assertThat(partial.state().clusters())
+                        .isEqualTo(restoredLog.state().clusters());
             }
-            restoreInto(partial).run(Backup.of(saved.state(), NOW), false);
-            assertThat(partial.state()).isEqualTo(log.state());
+            restoreInto(partial).run(Backup.of(originalLog.state(), NOW), false);
+            assertThat(partial.state()).isEqualTo(restoredLog.state());
         }
     }
 
     @Test
-    void aLostChangeStopsTheRestoreBeforeTheServers() {
-        log.rejectNext(MetadataChange.RegisterCandidate.class);
+    void aRejectedChangeStopsTheRestoreBeforeServersAreRegistered() {
+        restoredLog.rejectNext(MetadataChange.RegisterCandidate.class);
         assertThatThrownBy(() -> restore(false)).isInstanceOf(Rejected.class);
-        assertThat(log.state().fleet().known()).isEmpty();
+        assertThat(restoredLog.state().fleet().known()).isEmpty();
     }
 
     @Test
-    void onlyReplaceOverwritesAndRemoves() {
-        apply(saved, new RecoveryChange.SetRecoveriesDisabled(false));
+    void overwritesAndRemovesExistingEntriesOnlyInReplaceMode() {
+        apply(originalLog, new RecoveryChange.SetRecoveriesDisabled(false));
         apply(
-                log,
+                restoredLog,
                 put("k", "new"),
                 put("extra", "1"),
                 put("mysql/master/shop", "db9:3306"),
@@ -172,14 +175,15 @@ class RestoreTest {
                 new MetadataChange.PutTag(key("db9"), IncompleteData.TAG, "filtered"),
                 new MetadataChange.PutTag(key("db9"), "t", ""));
         assertThat(restore(false).kept()).isEqualTo(Map.of("keys", 2, "tags", 1, "recoveriesDisabled", 1));
-        assertThat(log.state().keyValues().get("k")).contains("new");
-        assertThat(log.state().recoveries().areDisabled()).isTrue();
+        assertThat(restoredLog.state().keyValues().get("k")).contains("new");
+        assertThat(restoredLog.state().recoveries().areDisabled()).isTrue();
 
         restore(true);
-        assertThat(log.state().keyValues().pairs()).isEqualTo(Map.of("k", "old", "mysql/master/shop", "db9:3306"));
-        assertThat(log.state().notes().tags().get(key("db9"))).containsOnlyKeys(IncompleteData.TAG);
-        assertThat(log.state().recoveries().areDisabled()).isFalse();
-        assertThat(log.state().fleet().known()).contains(key("db9"));
+        assertThat(restoredLog.state().keyValues().pairs())
+                .isEqualTo(Map.of("k", "old", "mysql/master/shop", "db9:3306"));
+        assertThat(restoredLog.state().notes().tags().get(key("db9"))).containsOnlyKeys(IncompleteData.TAG);
+        assertThat(restoredLog.state().recoveries().areDisabled()).isFalse();
+        assertThat(restoredLog.state().fleet().known()).contains(key("db9"));
     }
 
     @ParameterizedTest
@@ -197,37 +201,44 @@ class RestoreTest {
         failOver();
         live = Topologies.parse(liveTopology.replace(';', '\n'));
         restore(false);
-        assertThat(log.state().recoveries().servers().isFenced(key("db1"))).isEqualTo(isFenced);
-        assertThat(log.state().notes().downtimes().containsKey(key("db1"))).isEqualTo(isDowntimed);
-        assertThat(log.state().notes().aliasOverrides()).isEqualTo(Map.of(primary + ":3306", "shop"));
-        assertThat(log.state().recoveries().recoveries())
-                .isEqualTo(saved.state().recoveries().recoveries());
-        assertThat(log.state().recoveries().steps())
-                .isEqualTo(saved.state().recoveries().steps());
+        assertThat(restoredLog.state().recoveries().servers().isFenced(key("db1")))
+                .isEqualTo(isFenced);
+        assertThat(restoredLog.state().notes().downtimes().containsKey(key("db1")))
+                .isEqualTo(isDowntimed);
+        assertThat(restoredLog.state().notes().aliasOverrides()).isEqualTo(Map.of(primary + ":3306", "shop"));
+        assertThat(restoredLog.state().recoveries().recoveries())
+                .isEqualTo(originalLog.state().recoveries().recoveries());
+        assertThat(restoredLog.state().recoveries().steps())
+                .isEqualTo(originalLog.state().recoveries().steps());
     }
 
     @Test
     void keepsTheCurrentFenceAndCluster() {
         failOver();
-        PastRecoveries liveTopology = new PastRecoveries(log);
-        liveTopology.recovered("db2", "db1");
-        apply(log, new ClusterChange.Identify("db1:3306", "c-2", "db1:3306", keys("db1", "db3")));
-        ServerStatuses before = log.state().recoveries().servers();
+        PastRecoveries currentRecoveries = new PastRecoveries(restoredLog);
+        currentRecoveries.addCompleted("db2", "db1");
+        apply(restoredLog, new ClusterChange.Identify("db1:3306", "c-2", "db1:3306", keys("db1", "db3")));
+        ServerStatuses before = restoredLog.state().recoveries().servers();
         restore(true);
-        assertThat(log.state().recoveries().servers()).isEqualTo(before);
-        assertThat(log.state().clusters().byName()).containsOnlyKeys("db1:3306");
-        assertThat(log.state().clusters().named("db1:3306").orElseThrow().settings())
+        assertThat(restoredLog.state().recoveries().servers()).isEqualTo(before);
+        assertThat(restoredLog.state().clusters().byName()).containsOnlyKeys("db1:3306");
+        assertThat(restoredLog
+                        .state()
+                        .clusters()
+                        .named("db1:3306")
+                        .orElseThrow()
+                        .settings())
                 .containsKey("recoverPrimary");
-        assertThat(log.state().recoveries().recoveries())
+        assertThat(restoredLog.state().recoveries().recoveries())
                 .extracting(RecoveryRecord::id)
                 .doesNotHaveDuplicates();
     }
 
     @Test
     void doesNotRestoreUnfinishedWorkOrPublishedPrimaries() {
-        String uid = new PastRecoveries(saved).begun(RecoveryKind.PRIMARY, "db1");
+        String uid = new PastRecoveries(originalLog).addRunning(RecoveryKind.PRIMARY, "db1");
         apply(
-                saved,
+                originalLog,
                 new RecoveryChange.RecordIntent(
                         uid, 1, new RecoveryRecord.RecoveryIntent(List.of(), Optional.of(key("db2")))),
                 new RecoveryChange.MarkHooksPending(uid),
@@ -236,21 +247,24 @@ class RestoreTest {
                 new MetadataChange.PutTag(key("db1"), "isolation-fence", "n1"),
                 new MetadataChange.PutTag(key("db2"), "forced-reconnect", "db1:3306 60"),
                 new MetadataChange.PutTag(key("db2"), ForgetErrant.KEPT_GTIDS_TAG, ""));
-        List<RecoveryRecord> seen = new ArrayList<>();
-        log.onApplied(state -> seen.addAll(state.recoveries().recoveries()));
+        List<RecoveryRecord> appliedRecoveries = new ArrayList<>();
+        restoredLog.onApplied(
+                state -> appliedRecoveries.addAll(state.recoveries().recoveries()));
         assertThat(restore(true).warnings()).anyMatch(warning -> warning.contains(uid));
-        assertThat(seen).isNotEmpty().noneMatch(recovery -> recovery.mayBlockAt(NOW) || recovery.owesHooks());
-        assertThat(log.state().recoveries().servers().all()).isEmpty();
-        assertThat(log.state().notes().tags()).containsOnlyKeys(key("db3"));
-        assertThat(log.state().keyValues().pairs()).containsOnlyKeys("k");
+        assertThat(appliedRecoveries)
+                .isNotEmpty()
+                .noneMatch(recovery -> recovery.mayBlockAt(NOW) || recovery.owesHooks());
+        assertThat(restoredLog.state().recoveries().servers().all()).isEmpty();
+        assertThat(restoredLog.state().notes().tags()).containsOnlyKeys(key("db3"));
+        assertThat(restoredLog.state().keyValues().pairs()).containsOnlyKeys("k");
     }
 
     @Test
     void defersOnlyRecoveriesDuringAnUpgrade() {
         failOver();
-        log.limitFormat(Formats.V2);
+        restoredLog.limitFormat(Formats.V2);
         assertThat(restore(false).restored()).containsKey("servers").doesNotContainKey("recoveries");
-        log.limitFormat(Formats.V3);
+        restoredLog.limitFormat(Formats.V3);
         assertThat(restore(false).restored()).containsOnlyKeys("recoveries");
     }
 
@@ -258,15 +272,17 @@ class RestoreTest {
     void aLargeStateIsSplitIntoChangesWithinTheLimit() {
         for (int i = 0; i < 8; i++) {
             apply(
-                    saved,
+                    originalLog,
                     put("big" + i, "x".repeat(i % 2 == 0 ? 250_000 : KeyValues.MAX_VALUE_BYTES)),
                     new RecoveryChange.RecordSteps(
                             "u", List.of(new RecoveryChange.RecordSteps.Step(NOW, i + "x".repeat(200_000)))));
         }
         restore(false);
-        assertThat(log.proposed()).allMatch(change -> StateCodec.encode(change).length <= RaftNode.MAX_COMMAND_BYTES);
-        assertThat(log.state().keyValues().pairs())
-                .isEqualTo(saved.state().keyValues().pairs());
-        assertThat(log.state().recoveries()).isEqualTo(saved.state().recoveries());
+        assertThat(restoredLog.proposed())
+                .allMatch(change -> StateCodec.encode(change).length <= RaftNode.MAX_COMMAND_BYTES);
+        assertThat(restoredLog.state().keyValues().pairs())
+                .isEqualTo(originalLog.state().keyValues().pairs());
+        assertThat(restoredLog.state().recoveries())
+                .isEqualTo(originalLog.state().recoveries());
     }
 }

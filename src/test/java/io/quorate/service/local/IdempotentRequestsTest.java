@@ -46,9 +46,9 @@ class IdempotentRequestsTest {
     }
 
     private final FakeLog log = new FakeLog();
-    private final IdempotentRequests first = onNode("n1");
-    private final IdempotentRequests second = onNode("n2");
-    private final AtomicInteger begun = new AtomicInteger();
+    private final IdempotentRequests firstNode = onNode("n1");
+    private final IdempotentRequests secondNode = onNode("n2");
+    private final AtomicInteger startCount = new AtomicInteger();
 
     private IdempotentRequests onNode(String name) {
         return new IdempotentRequests(
@@ -57,18 +57,18 @@ class IdempotentRequestsTest {
     }
 
     /** The work completes with a recovery's UID, or with "refused: " and a reason. */
-    private CompletionStage<String> ask(IdempotentRequests node, Request request, CompletionStage<String> work) {
+    private CompletionStage<String> submit(IdempotentRequests node, Request request, CompletionStage<String> work) {
         return node.runOnce(request, () -> {
-                    begun.incrementAndGet();
+                    startCount.incrementAndGet();
                     return work.thenApply(IdempotentRequestsTest::outcome);
                 })
                 .thenApply(IdempotentRequestsTest::describe);
     }
 
-    private static RecoveryOutcome outcome(String answer) {
-        return answer.startsWith("refused: ")
-                ? new RecoveryOutcome.NotAttempted("", answer.substring("refused: ".length()))
-                : new RecoveryOutcome.Interrupted(answer, "the result is recorded separately");
+    private static RecoveryOutcome outcome(String workResult) {
+        return workResult.startsWith("refused: ")
+                ? new RecoveryOutcome.NotAttempted("", workResult.substring("refused: ".length()))
+                : new RecoveryOutcome.Interrupted(workResult, "the result is recorded separately");
     }
 
     private static String describe(RecoveryOutcome outcome) {
@@ -79,23 +79,23 @@ class IdempotentRequestsTest {
         return outcome instanceof RecoveryOutcome.NotAttempted refused ? "refused: " + refused.reason() : outcome.uid();
     }
 
-    private static <T> T answer(CompletionStage<T> stage) {
+    private static <T> T awaitResult(CompletionStage<T> stage) {
         return stage.toCompletableFuture().orTimeout(60, TimeUnit.SECONDS).join();
     }
 
     private void awaitStart() {
-        await().atMost(Duration.ofSeconds(60)).until(() -> begun.get() > 0);
+        await().atMost(Duration.ofSeconds(60)).until(() -> startCount.get() > 0);
     }
 
     /** Registers the recovery, as the node that runs it does. */
-    private void recordBeginning(String uid) {
+    private void recordRecoveryStart(String uid) {
         FailureSummary failure = new FailureSummary(
                 DB1, "DeadMaster", "does not answer", List.of(), "db1:3306", "", "", true, false, List.of(DB2), "");
         log.propose(new RecoveryChange.RegisterRecovery(
                 uid, RecoveryKind.PRIMARY, failure, "n1", 7, 1, false, NOW, Duration.ofHours(1)));
     }
 
-    private void recordEnd(String uid) {
+    private void recordRecoveryEnd(String uid) {
         RecoveryRecord.Result result = new RecoveryRecord.Result(
                 true, Optional.of(DB2), "", "", BinlogCoordinates.NONE, List.of(), List.of(), List.of());
         log.propose(new RecoveryChange.ResolveRecovery(uid, result, NOW));
@@ -104,53 +104,53 @@ class IdempotentRequestsTest {
     @Test
     void aRepeatedRequestWaitsForTheRunningOne() {
         CompletableFuture<String> work = new CompletableFuture<>();
-        CompletionStage<String> one = ask(first, REQUEST, work);
-        CompletionStage<String> two = ask(first, REQUEST, work);
+        CompletionStage<String> firstResult = submit(firstNode, REQUEST, work);
+        CompletionStage<String> secondResult = submit(firstNode, REQUEST, work);
         awaitStart();
-        assertThat(two).isNotDone();
+        assertThat(secondResult).isNotDone();
         work.complete("u1");
-        assertThat(answer(one)).isEqualTo("u1");
-        assertThat(answer(two)).isEqualTo("u1");
-        assertThat(begun.get()).isOne();
+        assertThat(awaitResult(firstResult)).isEqualTo("u1");
+        assertThat(awaitResult(secondResult)).isEqualTo("u1");
+        assertThat(startCount.get()).isOne();
     }
 
     @Test
-    void afterwardsAnyLeaderAnswersFromTheRecord() {
-        recordBeginning("u1");
-        recordEnd("u1");
-        answer(ask(first, REQUEST, CompletableFuture.completedFuture("u1")));
-        assertThat(answer(ask(second, REQUEST, CompletableFuture.completedFuture("u2"))))
+    void anotherLeaderAnswersACompletedRequestFromItsRecoveryRecord() {
+        recordRecoveryStart("u1");
+        recordRecoveryEnd("u1");
+        awaitResult(submit(firstNode, REQUEST, CompletableFuture.completedFuture("u1")));
+        assertThat(awaitResult(submit(secondNode, REQUEST, CompletableFuture.completedFuture("u2"))))
                 .isEqualTo("remembered u1 db2:3306");
-        assertThat(begun.get()).isOne();
+        assertThat(startCount.get()).isOne();
     }
 
     @Test
     void aRefusedRequestMayBeRepeated() {
-        assertThat(answer(ask(first, REQUEST, CompletableFuture.completedFuture("refused: locked"))))
+        assertThat(awaitResult(submit(firstNode, REQUEST, CompletableFuture.completedFuture("refused: locked"))))
                 .isEqualTo("refused: locked");
-        assertThat(answer(ask(first, REQUEST, CompletableFuture.completedFuture("u1"))))
+        assertThat(awaitResult(submit(firstNode, REQUEST, CompletableFuture.completedFuture("u1"))))
                 .isEqualTo("u1");
-        assertThat(begun.get()).isEqualTo(2);
+        assertThat(startCount.get()).isEqualTo(2);
     }
 
     @Test
     void aRequestThatAnotherNodeLeftUnfinishedIsNotRepeated() {
-        ask(first, REQUEST, new CompletableFuture<>());
+        submit(firstNode, REQUEST, new CompletableFuture<>());
         awaitStart();
-        assertThatThrownBy(() -> ask(second, REQUEST, CompletableFuture.completedFuture("u2"))
+        assertThatThrownBy(() -> submit(secondNode, REQUEST, CompletableFuture.completedFuture("u2"))
                         .toCompletableFuture()
                         .join())
                 .hasCauseInstanceOf(OutcomeUnknown.class)
                 .hasMessageContaining("n1 began to recover db1:3306 under request id r1")
                 .hasMessageContaining("see the recoveries since then");
-        assertThat(begun.get()).isOne();
+        assertThat(startCount.get()).isOne();
     }
 
     @Test
     void anInterruptedRequestNamesItsRecovery() {
-        recordBeginning("u1");
-        answer(ask(first, REQUEST, CompletableFuture.completedFuture("u1")));
-        assertThatThrownBy(() -> ask(second, REQUEST, CompletableFuture.completedFuture("u2"))
+        recordRecoveryStart("u1");
+        awaitResult(submit(firstNode, REQUEST, CompletableFuture.completedFuture("u1")));
+        assertThatThrownBy(() -> submit(secondNode, REQUEST, CompletableFuture.completedFuture("u2"))
                         .toCompletableFuture()
                         .join())
                 .hasCauseInstanceOf(OutcomeUnknown.class)
@@ -158,22 +158,22 @@ class IdempotentRequestsTest {
     }
 
     @Test
-    void anIdStandsForOneRequest() {
-        Request other = Request.of("r1", "recover db9:3306", "/api/recover/db9/3306?");
+    void refusesARequestIdThatWasUsedForAnotherRequest() {
+        Request requestWithSameId = Request.of("r1", "recover db9:3306", "/api/recover/db9/3306?");
         CompletableFuture<String> work = new CompletableFuture<>();
-        ask(first, REQUEST, work);
+        submit(firstNode, REQUEST, work);
         awaitStart();
         String refusal = "refused: request id r1 was already used to recover db1:3306; use a new id for each request";
-        assertThat(answer(ask(first, other, work))).isEqualTo(refusal);
-        assertThat(answer(ask(second, other, work))).isEqualTo(refusal);
+        assertThat(awaitResult(submit(firstNode, requestWithSameId, work))).isEqualTo(refusal);
+        assertThat(awaitResult(submit(secondNode, requestWithSameId, work))).isEqualTo(refusal);
     }
 
     @Test
     void aRequestThatCannotBeStoredIsNotStarted() {
         log.loseQuorum();
-        assertThat(ask(first, REQUEST, CompletableFuture.completedFuture("u1")))
+        assertThat(submit(firstNode, REQUEST, CompletableFuture.completedFuture("u1")))
                 .failsWithin(Duration.ofSeconds(60))
                 .withThrowableOfType(ExecutionException.class);
-        assertThat(begun.get()).isZero();
+        assertThat(startCount.get()).isZero();
     }
 }

@@ -15,13 +15,13 @@ import org.junit.jupiter.api.Test;
 class LimitedDiscoveryTest {
 
     @Test
-    void probesPastTheLimitWaitAndThosePastTheQueueAreRefused() {
-        List<CompletableFuture<Observation>> started = new ArrayList<>();
-        DiscoveryCommands hanging = new DiscoveryCommands() {
+    void queuesProbesBeyondTheLimitAndRefusesThemWhenTheQueueIsFull() {
+        List<CompletableFuture<Observation>> startedProbes = new ArrayList<>();
+        DiscoveryCommands hangingDiscovery = new DiscoveryCommands() {
             @Override
             public CompletionStage<Observation> probe(InstanceKey key) {
-                started.add(new CompletableFuture<>());
-                return started.get(started.size() - 1);
+                startedProbes.add(new CompletableFuture<>());
+                return startedProbes.get(startedProbes.size() - 1);
             }
 
             @Override
@@ -29,19 +29,19 @@ class LimitedDiscoveryTest {
                 return false;
             }
         };
-        LimitedDiscovery limited = new LimitedDiscovery(hanging, Runnable::run);
+        LimitedDiscovery limited = new LimitedDiscovery(hangingDiscovery, Runnable::run);
         InstanceKey key = new InstanceKey("db1", 3306);
         int capacity = LimitedDiscovery.MAX_RUNNING + LimitedDiscovery.MAX_WAITING;
         for (int i = 0; i < capacity; i++) {
             limited.probe(key);
         }
-        assertThat(started).hasSize(LimitedDiscovery.MAX_RUNNING);
+        assertThat(startedProbes).hasSize(LimitedDiscovery.MAX_RUNNING);
         assertThat(limited.probe(key)).isCompletedExceptionally();
 
         for (int i = 0; i < capacity; i++) {
-            started.get(i).completeExceptionally(new TimeoutException());
+            startedProbes.get(i).completeExceptionally(new TimeoutException());
         }
         limited.probe(key);
-        assertThat(started).hasSize(capacity + 1);
+        assertThat(startedProbes).hasSize(capacity + 1);
     }
 }

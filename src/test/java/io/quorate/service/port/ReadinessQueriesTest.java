@@ -48,7 +48,7 @@ class ReadinessQueriesTest {
         return response.json();
     }
 
-    private static JsonNode check(JsonNode forecast, String gate) {
+    private static JsonNode checkOfGate(JsonNode forecast, String gate) {
         for (JsonNode check : forecast.path("checks")) {
             if (check.path("gate").asText().equals(gate)) {
                 return check;
@@ -66,10 +66,12 @@ class ReadinessQueriesTest {
         assertThat(summary.path("remedy").asText())
                 .startsWith("quorate-client policy shop set recoverPrimary=true; or ");
         assertThat(summary.path("successor").asText()).isEqualTo("db2:3306");
-        JsonNode filter = check(shop.path("primary"), "cluster_filter");
+        JsonNode filter = checkOfGate(shop.path("primary"), "cluster_filter");
         assertThat(filter.path("result").asText()).isEqualTo("fail");
         assertThat(filter.path("setBy").asText()).isEqualTo("RecoverMasterClusterFilters");
-        assertThat(check(shop.path("primary"), "global_switch").path("result").asText())
+        assertThat(checkOfGate(shop.path("primary"), "global_switch")
+                        .path("result")
+                        .asText())
                 .isEqualTo("pass");
         List<String> statements = new ArrayList<>();
         shop.path("primary")
@@ -84,7 +86,7 @@ class ReadinessQueriesTest {
     @Test
     void reflectsTheGlobalSwitchImmediately() {
         node.get("/api/disable-global-recoveries");
-        assertThat(check(get("clusters/shop/readiness").path("primary"), "global_switch")
+        assertThat(checkOfGate(get("clusters/shop/readiness").path("primary"), "global_switch")
                         .path("remedy")
                         .asText())
                 .isEqualTo("quorate-client enable-global-recoveries");
@@ -93,7 +95,7 @@ class ReadinessQueriesTest {
     @Test
     void leaderCheckFailsWithoutQuorum() {
         node.log.loseQuorum();
-        assertThat(check(get("clusters/shop/readiness").path("primary"), "leader")
+        assertThat(checkOfGate(get("clusters/shop/readiness").path("primary"), "leader")
                         .path("result")
                         .asText())
                 .isEqualTo("fail");
@@ -135,29 +137,31 @@ class ReadinessQueriesTest {
                 AnalysisChangelog.EMPTY,
                 Map.of());
         JsonNode why = get("clusters/db9:3306/why");
-        JsonNode dead = why.path("failures").path(0);
-        assertThat(dead.path("instance").asText()).isEqualTo("db7:3306");
-        assertThat(dead.path("code").asText()).isEqualTo("dead_primary");
-        assertThat(dead.path("obstacle").asText()).isEqualTo("cluster_filter");
-        assertThat(why.path("primary").isNull()).as("a failed primary is listed under failures instead").isTrue();
+        JsonNode deadPrimaryForecast = why.path("failures").path(0);
+        assertThat(deadPrimaryForecast.path("instance").asText()).isEqualTo("db7:3306");
+        assertThat(deadPrimaryForecast.path("code").asText()).isEqualTo("dead_primary");
+        assertThat(deadPrimaryForecast.path("obstacle").asText()).isEqualTo("cluster_filter");
+        assertThat(why.path("primary").isNull())
+                .as("a failed primary is listed under failures instead")
+                .isTrue();
         assertThat(why.path("lastRecovery").isNull()).isTrue();
     }
 
     /** A read-only primary is not a failure without RecoverNonWriteableMaster, or while it is in maintenance. */
     @ParameterizedTest
     @ValueSource(strings = {"", " maintenance"})
-    void whyReportsAReadOnlyPrimary(String state) {
-        node.readModel.publish(Topologies.parse("db7 primary read-only" + state + "\n+ db8", TestNode.NOW));
+    void whyReportsAReadOnlyPrimary(String extraKeywords) {
+        node.readModel.publish(Topologies.parse("db7 primary read-only" + extraKeywords + "\n+ db8", TestNode.NOW));
         assertThat(remarks("db7:3306"))
                 .containsExactly("writes are unavailable: the primary db7:3306 is read-only; run: quorate-client"
                         + " set-writeable db7:3306");
-        node.readModel.publish(Topologies.parse("db7 primary writable" + state + "\n+ db8", TestNode.NOW));
+        node.readModel.publish(Topologies.parse("db7 primary writable" + extraKeywords + "\n+ db8", TestNode.NOW));
         assertThat(remarks("db7:3306")).isEmpty();
     }
 
     @Test
     void whyNamesTheSuccessorOfAReplacedPrimary() {
-        new PastRecoveries(node.log).recovered("db7:3306", "db8:3306", "db7:3306");
+        new PastRecoveries(node.log).addCompleted("db7:3306", "db8:3306", "db7:3306");
         node.readModel.publish(Topologies.parse("db8 primary writable gtid=1-900\n+ db9", TestNode.NOW));
         node.readModel.publish(Topologies.parse("db7 primary refused", TestNode.NOW));
         assertThat(remarks("db7:3306"))
@@ -174,7 +178,7 @@ class ReadinessQueriesTest {
 
     @Test
     void whyReportsThatAReplacedCoPrimaryRejoinsAutomatically() {
-        new PastRecoveries(node.log).recovered(RecoveryKind.CO_PRIMARY, "db7:3306", "db8:3306");
+        new PastRecoveries(node.log).addCompleted(RecoveryKind.CO_PRIMARY, "db7:3306", "db8:3306");
         node.readModel.publish(
                 Topologies.parse("db8 writable co-primary=db7\n+ db7 refused writable\n+ db9", TestNode.NOW));
         assertThat(remarks("db8:3306"))
@@ -205,8 +209,8 @@ class ReadinessQueriesTest {
     @Test
     void whySuggestsRelocateForTwoReplacedCoPrimaries() {
         PastRecoveries past = new PastRecoveries(node.log);
-        past.recovered(RecoveryKind.CO_PRIMARY, "db7:3306", "db8:3306");
-        past.recovered(RecoveryKind.CO_PRIMARY, "db8:3306", "db9:3306");
+        past.addCompleted(RecoveryKind.CO_PRIMARY, "db7:3306", "db8:3306");
+        past.addCompleted(RecoveryKind.CO_PRIMARY, "db8:3306", "db9:3306");
         node.readModel.publish(Topologies.parse("db9 primary writable", TestNode.NOW));
         node.readModel.publish(Topologies.parse("db8 read-only co-primary=db7\n+ db7 read-only", TestNode.NOW));
         assertThat(remarks("db8:3306"))

@@ -38,7 +38,7 @@ class CancelledRecoveryTest {
             assertThat(second.kind()).isEqualTo(RecoveryKind.PRIMARY);
             assertThat(Duration.between(second.startedAt(), second.ended().orElseThrow()))
                     .isLessThan(Duration.ofSeconds(40));
-            cluster.assertFollowedBy(second, "sibling", "low1", "low2", "low3");
+            cluster.assertReplicasFollowSuccessor(second, "sibling", "low1", "low2", "low3");
         });
     }
 }

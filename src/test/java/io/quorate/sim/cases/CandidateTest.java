@@ -55,7 +55,7 @@ class CandidateTest {
 
             RecoveryRecord recovery = cluster.awaitRecovery();
             assertThat(recovery.successor()).contains(sim.key("replica2"));
-            cluster.assertFollowedBy(recovery);
+            cluster.assertReplicasFollowSuccessor(recovery);
         });
     }
 
@@ -72,7 +72,7 @@ class CandidateTest {
 
             RecoveryRecord recovery = cluster.awaitRecovery();
             assertThat(recovery.successor()).contains(sim.key("replica2"));
-            cluster.assertFollowedBy(recovery, REPLICAS);
+            cluster.assertReplicasFollowSuccessor(recovery, REPLICAS);
         });
     }
 
@@ -103,8 +103,8 @@ class CandidateTest {
 
             RecoveryRecord recovery = cluster.awaitRecovery();
             assertThat(recovery.successor()).contains(sim.key("replica3"));
-            assertThat(cluster.acknowledged()).allMatch(sim.server("replica3")::has);
-            cluster.assertFollowedBy(recovery, REPLICAS);
+            assertThat(cluster.acknowledgedWrites()).allMatch(sim.server("replica3")::has);
+            cluster.assertReplicasFollowSuccessor(recovery, REPLICAS);
         });
     }
 
@@ -124,7 +124,7 @@ class CandidateTest {
             RecoveryRecord recovery = cluster.awaitRecovery();
             assertThat(recovery.result().orElseThrow().lostReplicas()).contains(sim.key("replica1"));
             cluster.assertRecordedAs(recovery, "primary", "DeadMaster", "DeadMasterAndSomeReplicas");
-            cluster.assertFollowedBy(recovery, "replica2", "replica3");
+            cluster.assertReplicasFollowSuccessor(recovery, "replica2", "replica3");
             cluster.assertDowntimedAsLost("primary", "replica1");
         });
     }

@@ -19,15 +19,18 @@ class ConstraintTest {
     private static final String[] REPLICAS = {"replica1", "replica2", "replica3"};
 
     /** Puts the named servers in one place, and all others in another. */
-    private static void place(Simulation sim, ServerLocation named, ServerLocation otherwise, String... names) {
-        sim.servers().forEach(server -> server.setPlace(List.of(names).contains(server.name()) ? named : otherwise));
+    private static void setLocations(
+            Simulation sim, ServerLocation namedLocation, ServerLocation otherLocation, String... names) {
+        sim.servers()
+                .forEach(server ->
+                        server.setLocation(List.of(names).contains(server.name()) ? namedLocation : otherLocation));
     }
 
     private static void assertFailsOverTo(Simulation sim, SimCluster cluster, String name) {
         sim.faults().kill("primary");
         RecoveryRecord recovery = cluster.awaitRecovery();
         assertThat(recovery.successor()).contains(sim.key(name));
-        cluster.assertFollowedBy(recovery, REPLICAS);
+        cluster.assertReplicasFollowSuccessor(recovery, REPLICAS);
     }
 
     @Test
@@ -46,7 +49,12 @@ class ConstraintTest {
     void theOnlyReplicaInTheDataCenterOfThePrimaryIsPromoted() {
         Simulation.run(sim -> {
             SimCluster cluster = new SimCluster(sim, REPLICAS);
-            place(sim, new ServerLocation("here", "", ""), new ServerLocation("there", "", ""), "primary", "replica3");
+            setLocations(
+                    sim,
+                    new ServerLocation("here", "", ""),
+                    new ServerLocation("there", "", ""),
+                    "primary",
+                    "replica3");
             sim.configure(RecoveryKeys.PREVENT_CROSS_DATA_CENTER_MASTER_FAILOVER, true);
             sim.start();
             sim.setPromotionRule("replica1", PromotionRule.PREFER);
@@ -59,7 +67,7 @@ class ConstraintTest {
     void refusesAFailoverWhenAllReplicasAreInAnotherDataCenter() {
         Simulation.run(sim -> {
             SimCluster cluster = new SimCluster(sim, REPLICAS);
-            place(sim, new ServerLocation("here", "", ""), new ServerLocation("there", "", ""), "primary");
+            setLocations(sim, new ServerLocation("here", "", ""), new ServerLocation("there", "", ""), "primary");
             sim.configure(RecoveryKeys.PREVENT_CROSS_DATA_CENTER_MASTER_FAILOVER, true);
             sim.start();
 
@@ -73,7 +81,12 @@ class ConstraintTest {
     void theOnlyReplicaInTheRegionOfThePrimaryIsPromoted() {
         Simulation.run(sim -> {
             SimCluster cluster = new SimCluster(sim, REPLICAS);
-            place(sim, new ServerLocation("", "here", ""), new ServerLocation("", "there", ""), "primary", "replica2");
+            setLocations(
+                    sim,
+                    new ServerLocation("", "here", ""),
+                    new ServerLocation("", "there", ""),
+                    "primary",
+                    "replica2");
             sim.configure(RecoveryKeys.PREVENT_CROSS_REGION_MASTER_FAILOVER, true);
             sim.start();
 
@@ -107,7 +120,7 @@ class ConstraintTest {
             sim.faults().kill("primary");
 
             SimServer promoted = cluster.successorOf(cluster.awaitRecovery());
-            assertThat(cluster.writable()).isEmpty();
+            assertThat(cluster.writableServers()).isEmpty();
             assertThat(promoted.isReplicating()).isFalse();
             assertThat(Stream.of(REPLICAS).map(sim::server).filter(replica -> replica != promoted))
                     .allSatisfy(replica -> assertThat(replica.source()).contains(promoted.key()));

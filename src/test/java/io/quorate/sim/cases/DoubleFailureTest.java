@@ -25,7 +25,7 @@ class DoubleFailureTest {
 
             RecoveryRecord recovery = cluster.awaitRecovery();
             cluster.assertRecordedAs(recovery, "primary", "DeadMasterAndSomeReplicas");
-            cluster.assertFollowedBy(recovery, "replica2", "replica3");
+            cluster.assertReplicasFollowSuccessor(recovery, "replica2", "replica3");
             cluster.assertDowntimedAsLost("primary", "replica1");
         });
     }
@@ -37,7 +37,7 @@ class DoubleFailureTest {
 
             RecoveryRecord recovery = cluster.awaitRecovery();
             assertThat(recovery.successor()).contains(sim.key("replica3"));
-            cluster.assertFollowedBy(recovery);
+            cluster.assertReplicasFollowSuccessor(recovery);
         });
     }
 
@@ -52,7 +52,7 @@ class DoubleFailureTest {
 
             RecoveryRecord recovery = cluster.awaitRecovery();
             assertThat(recovery.successor()).contains(sim.key("replica2"));
-            cluster.assertFollowedBy(recovery);
+            cluster.assertReplicasFollowSuccessor(recovery);
         });
     }
 }

@@ -42,7 +42,7 @@ class DuringRecoveryTest {
             assertThat(recovery.result().orElseThrow().participants()).isEmpty();
             cluster.awaitHook(HookPoint.POST_UNSUCCESSFUL_FAILOVER);
             cluster.assertReplicateFrom("primary", "replica1", "replica2");
-            assertThat(cluster.writable()).containsExactly("primary");
+            assertThat(cluster.writableServers()).containsExactly("primary");
         });
     }
 
@@ -52,14 +52,14 @@ class DuringRecoveryTest {
         Simulation.run(sim -> {
             SimCluster cluster = new SimCluster(sim, flavor, "best", "replica2", "replica3");
             start(sim);
-            cluster.killPrimaryAheadOf("replica2", "replica3");
+            cluster.killPrimaryWithLaggingReplicas("replica2", "replica3");
             cluster.awaitHook(HookPoint.PRE_FAILOVER);
 
             sim.faults().begin("best", Outage.ISOLATE);
 
             RecoveryRecord recovery = cluster.awaitRecovery();
             assertThat(recovery.result().orElseThrow().lostReplicas()).contains(sim.key("best"));
-            cluster.assertFollowedBy(recovery, "replica2", "replica3");
+            cluster.assertReplicasFollowSuccessor(recovery, "replica2", "replica3");
             cluster.assertDowntimedAsLost("primary", "best");
         });
     }

@@ -35,7 +35,7 @@ class FailureConfirmationTest {
             assertNotConfirmed(sim, cluster);
             // The same replicas confirm the failure once they try to connect.
             cluster.startReplication(REPLICAS);
-            cluster.assertFollowedBy(cluster.awaitRecovery(), REPLICAS);
+            cluster.assertReplicasFollowSuccessor(cluster.awaitRecovery(), REPLICAS);
         });
     }
 
@@ -66,7 +66,7 @@ class FailureConfirmationTest {
 
             RecoveryRecord recovery = cluster.awaitRecovery();
             cluster.assertRecordedAs(recovery, "primary", "DeadMaster");
-            cluster.assertFollowedBy(recovery, "replica1", "replica3");
+            cluster.assertReplicasFollowSuccessor(recovery, "replica1", "replica3");
             SimServer stopped = sim.server("replica2");
             assertThat(cluster.successorOf(recovery)).isNotEqualTo(stopped);
             cluster.await(
@@ -74,7 +74,7 @@ class FailureConfirmationTest {
                     () -> stopped.source().equals(recovery.successor()));
             assertThat(stopped.isReplicating()).isFalse();
             cluster.startReplication("replica2");
-            cluster.assertFollowedBy(recovery, "replica1", "replica2", "replica3");
+            cluster.assertReplicasFollowSuccessor(recovery, "replica1", "replica2", "replica3");
         });
     }
 }

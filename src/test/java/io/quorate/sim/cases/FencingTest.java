@@ -54,7 +54,7 @@ class FencingTest {
         cluster.await(name + " as the primary of " + ALIAS, () -> isPrimary(sim, cluster, name));
     }
 
-    private static List<String> fenced(Simulation sim) {
+    private static List<String> fencedServers(Simulation sim) {
         return sim.servers().stream()
                 .filter(server -> sim.state().recoveries().servers().isFenced(server.key()))
                 .map(SimServer::name)
@@ -66,7 +66,7 @@ class FencingTest {
         Simulation.run(sim -> {
             sim.configure(DiscoveryKeys.INSTANCE_POLL_SECONDS, 2);
             SimCluster cluster = start(sim);
-            SimServer old = sim.server("primary");
+            SimServer oldPrimary = sim.server("primary");
             sim.faults().kill("replica2");
             cluster.awaitFailingFor("replica2", Duration.ZERO);
             sim.faults().kill("primary");
@@ -76,7 +76,7 @@ class FencingTest {
             sim.faults().restart("primary", true, 0);
             sim.faults().end("replica2");
             cluster.awaitHealthy("primary", 1);
-            cluster.await("the fence", old::isReadOnly);
+            cluster.await("the fence", oldPrimary::isReadOnly);
             assertThat(sim.waitUntil(() -> !isPrimary(sim, cluster, "replica1"), Duration.ofSeconds(6)))
                     .as("whether the alias moved")
                     .isFalse();
@@ -90,23 +90,23 @@ class FencingTest {
             sim.nodeNames().forEach(node -> sim.faults().crash(node, Duration.ofMillis(100)));
             sim.awaitLeader();
             sim.faults().restart("primary", true, 0);
-            cluster.await("the fence after the restarts", old::isReadOnly);
-            old.setReadOnly(false);
-            cluster.await("the repeated fence", old::isReadOnly);
+            cluster.await("the fence after the restarts", oldPrimary::isReadOnly);
+            oldPrimary.setReadOnly(false);
+            cluster.await("the repeated fence", oldPrimary::isReadOnly);
             sim.sleep(Duration.ofSeconds(1));
-            assertThat(fenced(sim)).containsExactly("primary");
+            assertThat(fencedServers(sim)).containsExactly("primary");
 
             sim.commit(new RecoveryChange.SetServerStatus(
                     recovery.uid(),
-                    old.key(),
+                    oldPrimary.key(),
                     ServerStatus.Event.RELEASED,
                     sim.clock().instant(),
                     "released"));
-            old.setReadOnly(false);
+            oldPrimary.setReadOnly(false);
             // The invariants allow two writable servers for little longer than this.
             sim.sleep(Duration.ofSeconds(6));
-            assertThat(old.isReadOnly()).isFalse();
-            assertThat(fenced(sim)).isEmpty();
+            assertThat(oldPrimary.isReadOnly()).isFalse();
+            assertThat(fencedServers(sim)).isEmpty();
             assertThat(isPrimary(sim, cluster, "replica1")).isTrue();
         });
     }
@@ -168,12 +168,15 @@ class FencingTest {
             refresh(sim, "replica1");
         } else if (observed == ObservedChanges.EVERYTHING) {
             awaitPrimary(sim, cluster, "primary");
-            assertThat(cluster.writable()).containsExactly("primary");
+            assertThat(cluster.writableServers()).containsExactly("primary");
         }
     }
 
     private static void refresh(Simulation sim, String name) {
-        sim.await(
-                sim.awaitLeader().plane().supervisors().discover(sim.key(name)).toCompletableFuture());
+        sim.await(sim.awaitLeader()
+                .controlPlane()
+                .supervisors()
+                .discover(sim.key(name))
+                .toCompletableFuture());
     }
 }

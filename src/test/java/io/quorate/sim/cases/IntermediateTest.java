@@ -92,7 +92,7 @@ class IntermediateTest {
             cluster.assertReplicateFrom("sibling", LEAVES);
             assertThat(sim.server("middle").isReplicating()).isTrue();
             assertThat(cluster.member("middle").isLastCheckValid()).isTrue();
-            assertThat(cluster.writable()).containsExactly("primary");
+            assertThat(cluster.writableServers()).containsExactly("primary");
         });
     }
 
@@ -126,7 +126,7 @@ class IntermediateTest {
 
             RecoveryRecord second = cluster.awaitRecovery();
             cluster.assertRecordedAs(second, "primary", "DeadMasterAndSomeReplicas");
-            cluster.assertFollowedBy(second, "sibling", "low1", "low2", "low3");
+            cluster.assertReplicasFollowSuccessor(second, "sibling", "low1", "low2", "low3");
             cluster.assertDowntimedAsLost("primary");
         });
     }

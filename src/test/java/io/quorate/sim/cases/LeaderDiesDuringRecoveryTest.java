@@ -44,7 +44,7 @@ class LeaderDiesDuringRecoveryTest {
                 "a successful recovery after a crash at step " + step,
                 () -> successful(sim).stream().anyMatch(recovery -> !recovery.owesHooks()));
 
-        cluster.assertFollowedBy(successful(sim).get(0), REPLICAS);
+        cluster.assertReplicasFollowSuccessor(successful(sim).get(0), REPLICAS);
         assertThat(successful(sim))
                 .as("successes after a crash at step %d", step)
                 .hasSize(1);

@@ -39,7 +39,7 @@ class LivingPrimaryTest {
 
             // The primary is recorded as its own successor, which must not block a failover.
             sim.faults().kill("primary");
-            cluster.assertFollowedBy(cluster.awaitRecovery(), "replica1");
+            cluster.assertReplicasFollowSuccessor(cluster.awaitRecovery(), "replica1");
         });
     }
 }

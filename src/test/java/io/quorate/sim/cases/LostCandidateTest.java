@@ -6,10 +6,10 @@ import io.quorate.hooks.HookPoint;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.sim.Simulation;
-import io.quorate.sim.server.Fate;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.Statement.Kind;
+import io.quorate.sim.server.StatementOutcome;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
@@ -35,7 +35,7 @@ class LostCandidateTest {
     }
 
     /** Afterwards only its replica, {@code below}, has the last three transactions. */
-    private static void restartBestWithoutItsTail(Simulation sim) {
+    private static void restartBestWithoutItsLastTransactions(Simulation sim) {
         sim.faults().kill("best");
         sim.faults().restart("best", false, 3);
     }
@@ -56,12 +56,12 @@ class LostCandidateTest {
             AtomicBoolean isFirst = new AtomicBoolean(true);
             sim.hooks().set(HookPoint.FENCING, SECOND, values -> {
                 if (isFirst.getAndSet(false)) {
-                    restartBestWithoutItsTail(sim);
+                    restartBestWithoutItsLastTransactions(sim);
                     sim.faults().after(Duration.ZERO, () -> sim.faults().crashLeader(SECOND));
                 }
                 return true;
             });
-            cluster.killPrimaryAheadOf("other");
+            cluster.killPrimaryWithLaggingReplicas("other");
 
             RecoveryRecord recovery = sim.awaitRecovery();
             assertThat(sim.recoveries()).hasSize(2);
@@ -75,13 +75,13 @@ class LostCandidateTest {
         Simulation.run(sim -> {
             SimCluster cluster = start(sim, flavor, "best", "other");
             sim.hooks().set(HookPoint.FENCING, SECOND, values -> {
-                restartBestWithoutItsTail(sim);
+                restartBestWithoutItsLastTransactions(sim);
                 return true;
             });
             sim.faults()
                     .beforeStatement(
                             on("other", Kind.MAKE_WRITABLE), () -> sim.faults().crashLeader(SECOND));
-            cluster.killPrimaryAheadOf("other");
+            cluster.killPrimaryWithLaggingReplicas("other");
 
             RecoveryRecord recovery = sim.awaitRecovery();
             assertThat(sim.recoveries()).hasSize(2);
@@ -95,11 +95,11 @@ class LostCandidateTest {
     void aResumedFailoverChecksTheCandidateThatItsPredecessorHadReset(Flavor flavor) {
         Simulation.run(sim -> {
             SimCluster cluster = start(sim, flavor, "best", "other");
-            sim.faults().onStatement(on("best", Kind.RESET_REPLICATION), Fate.LOSE_REPLY);
+            sim.faults().onStatement(on("best", Kind.RESET_REPLICATION), StatementOutcome.LOSE_REPLY);
             sim.faults()
                     .beforeStatement(
                             on("other", Kind.MAKE_WRITABLE), () -> sim.faults().crashLeader(SECOND));
-            cluster.killPrimaryAheadOf("other");
+            cluster.killPrimaryWithLaggingReplicas("other");
 
             assertLossIsReported(sim, sim.awaitRecovery());
         });
@@ -113,15 +113,15 @@ class LostCandidateTest {
             SimCluster cluster = start(sim, flavor, "best", "other");
             sim.hooks().set(HookPoint.PRE_FAILOVER, SECOND, values -> {
                 if (sim.recoveries().size() == 1) {
-                    restartBestWithoutItsTail(sim);
+                    restartBestWithoutItsLastTransactions(sim);
                 }
                 return true;
             });
             sim.faults().beforeStatement(on("best", Kind.MAKE_WRITABLE), () -> {
                 sim.faults().crashLeader(SECOND);
-                sim.faults().doubtLease(Duration.ofSeconds(8));
+                sim.faults().suspendLease(Duration.ofSeconds(8));
             });
-            cluster.killPrimaryAheadOf("other");
+            cluster.killPrimaryWithLaggingReplicas("other");
 
             RecoveryRecord recovery = sim.awaitRecovery();
             assertThat(sim.recoveries()).hasSize(2);
@@ -136,9 +136,9 @@ class LostCandidateTest {
             SimCluster cluster = start(sim, flavor, "best", "other");
             AtomicBoolean isFirst = new AtomicBoolean(true);
             sim.hooks().set(HookPoint.FENCING, SECOND, values -> !isFirst.getAndSet(false));
-            cluster.killPrimaryAheadOf("other");
+            cluster.killPrimaryWithLaggingReplicas("other");
             assertThat(sim.awaitRecovery().successor()).isEmpty();
-            restartBestWithoutItsTail(sim);
+            restartBestWithoutItsLastTransactions(sim);
             cluster.acknowledgeAll();
 
             assertLossIsReported(sim, sim.awaitRecovery());
@@ -167,7 +167,7 @@ class LostCandidateTest {
             sim.faults()
                     .beforeStatement(
                             on("best", Kind.MAKE_WRITABLE), () -> sim.faults().kill("best"));
-            sim.faults().onStatement(on("best", Kind.MAKE_WRITABLE), Fate.LOSE_REPLY);
+            sim.faults().onStatement(on("best", Kind.MAKE_WRITABLE), StatementOutcome.LOSE_REPLY);
             sim.faults().kill("primary");
 
             RecoveryRecord recovery = sim.awaitRecovery();
@@ -181,7 +181,7 @@ class LostCandidateTest {
     void aReturningPrimaryIsSetReadOnlyWhileTheCandidatesReplyIsMissing(Flavor flavor) {
         Simulation.run(sim -> {
             SimCluster cluster = start(sim, flavor, "best", "other");
-            sim.faults().onStatement(on("best", Kind.MAKE_WRITABLE), Fate.LOSE_REPLY);
+            sim.faults().onStatement(on("best", Kind.MAKE_WRITABLE), StatementOutcome.LOSE_REPLY);
             sim.faults().kill("primary");
             cluster.await("the promotion", sim.server("best")::isWritable);
             sim.sleep(Duration.ofSeconds(3));
@@ -189,7 +189,7 @@ class LostCandidateTest {
 
             sim.sleep(Duration.ofSeconds(3));
             assertThat(sim.recoveries()).singleElement().matches(RecoveryRecord::isRunning);
-            assertThat(cluster.writable()).containsExactly("best");
+            assertThat(cluster.writableServers()).containsExactly("best");
             assertThat(sim.awaitRecovery().result().orElseThrow().errors())
                     .anyMatch(error -> error.contains("primary:3306") && error.contains("set-writeable"));
             sim.settle();

@@ -23,7 +23,7 @@ class OnlyReportedTest {
     private static void assertNoRecovery(Simulation sim, SimCluster cluster) {
         sim.sleep(Duration.ofSeconds(3));
         assertThat(sim.recoveries()).isEmpty();
-        assertThat(cluster.writable()).containsExactly("primary");
+        assertThat(cluster.writableServers()).containsExactly("primary");
     }
 
     @Test

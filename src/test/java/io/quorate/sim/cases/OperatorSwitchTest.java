@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.RecoveryRecord;
 import io.quorate.sim.Simulation;
-import io.quorate.sim.server.Fate;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimClient;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.Statement.Kind;
+import io.quorate.sim.server.StatementOutcome;
 import io.quorate.sim.server.Write;
 import java.time.Duration;
 import java.util.List;
@@ -45,7 +45,7 @@ class OperatorSwitchTest {
     void aRollbackDoesNotReportAReadOnlyPrimaryAsWritable() {
         Simulation.run(sim -> {
             SimCluster cluster = withReadOnlyPrimary(sim);
-            sim.faults().onStatement(on("replica1", Kind.MAKE_WRITABLE), Fate.FAIL);
+            sim.faults().onStatement(on("replica1", Kind.MAKE_WRITABLE), StatementOutcome.FAIL);
 
             var unused = sim.takeOver("primary", Optional.of("replica1"));
 
@@ -87,7 +87,7 @@ class OperatorSwitchTest {
     }
 
     private static void assertStaysReadOnly(SimCluster cluster, RecoveryRecord takeover) {
-        assertThat(cluster.writable()).isEmpty();
+        assertThat(cluster.writableServers()).isEmpty();
         cluster.assertReplicasUntouched();
         List<String> errors = takeover.result().orElseThrow().errors();
         assertThat(errors).isNotEmpty().noneMatch(error -> error.contains("is writable again"));

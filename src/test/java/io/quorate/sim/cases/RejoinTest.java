@@ -36,7 +36,7 @@ class RejoinTest {
                         .as("whether %s is downtimed", name)
                         .isFalse();
             }
-            cluster.assertFollowedBy(recovery, "primary", "replica1", "replica2", "replica3");
+            cluster.assertReplicasFollowSuccessor(recovery, "primary", "replica1", "replica2", "replica3");
         });
     }
 }

@@ -30,7 +30,7 @@ class RepeatedFailureTest {
         cluster.acknowledgeAll();
         RecoveryRecord next = cluster.awaitRecovery();
         cluster.assertRecordedAs(next, "replica1", "DeadMaster");
-        cluster.assertFollowedBy(next, "replica2", "replica3");
+        cluster.assertReplicasFollowSuccessor(next, "replica2", "replica3");
     }
 
     @Test
@@ -39,7 +39,7 @@ class RepeatedFailureTest {
             SimCluster cluster = startWithPreferredReplica1(sim);
             sim.faults().kill("primary");
             RecoveryRecord first = cluster.awaitRecovery();
-            cluster.assertFollowedBy(first, REPLICAS);
+            cluster.assertReplicasFollowSuccessor(first, REPLICAS);
             cluster.awaitHealthy("replica1", 2);
 
             sim.faults().kill("replica1");
@@ -67,7 +67,7 @@ class RepeatedFailureTest {
             SimCluster cluster = startWithPreferredReplica1(sim);
 
             sim.faults().kill("primary");
-            hangOnceFollowed(sim);
+            hangReplica1OnceItHasReplicas(sim);
 
             assertThat(cluster.awaitRecovery().successor()).contains(sim.key("replica1"));
             assertReplica1IsReplacedAfterAcknowledgement(cluster);
@@ -75,7 +75,7 @@ class RepeatedFailureTest {
     }
 
     /** Checks more often than {@link SimCluster#await}, so that the hang precedes the next probe. */
-    private static void hangOnceFollowed(Simulation sim) {
+    private static void hangReplica1OnceItHasReplicas(Simulation sim) {
         boolean isFollowed = Stream.of("replica2", "replica3")
                 .map(sim::server)
                 .allMatch(replica ->
@@ -83,7 +83,7 @@ class RepeatedFailureTest {
         if (isFollowed) {
             sim.faults().begin("replica1", Outage.HANG);
         } else {
-            sim.faults().after(Duration.ofNanos(100_000), () -> hangOnceFollowed(sim));
+            sim.faults().after(Duration.ofNanos(100_000), () -> hangReplica1OnceItHasReplicas(sim));
         }
     }
 

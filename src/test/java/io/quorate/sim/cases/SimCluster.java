@@ -51,9 +51,9 @@ final class SimCluster {
         this(sim, Flavor.MYSQL, replicas);
     }
 
-    void await(String what, BooleanSupplier condition) {
+    void await(String description, BooleanSupplier condition) {
         assertThat(sim.waitUntil(condition, WAIT_LIMIT))
-                .as("timed out waiting for %s", what)
+                .as("timed out waiting for %s", description)
                 .isTrue();
     }
 
@@ -92,16 +92,17 @@ final class SimCluster {
     /** Counts from the first failed probe, which may begin a poll interval after the fault. */
     void awaitFailingFor(String name, Duration length) {
         await("failed probes of " + name + " for " + length, () -> {
-            var seen = member(name).observation();
-            return seen.failingSince()
-                    .flatMap(since -> seen.lastChecked().filter(last -> !last.isBefore(since.plus(length))))
+            var observation = member(name).observation();
+            return observation
+                    .failingSince()
+                    .flatMap(since -> observation.lastChecked().filter(last -> !last.isBefore(since.plus(length))))
                     .isPresent();
         });
     }
 
     void awaitRows(int count) {
-        int target = acknowledged().size() + count;
-        await(count + " more rows", () -> acknowledged().size() >= target);
+        int target = acknowledgedWrites().size() + count;
+        await(count + " more rows", () -> acknowledgedWrites().size() >= target);
     }
 
     /** Also waits for the rows that are on their way to the replicas. */
@@ -111,15 +112,15 @@ final class SimCluster {
     }
 
     /** Writes rows that the given replicas do not receive, kills the primary, and restarts those replicas' threads. */
-    void killPrimaryAheadOf(String... behind) {
-        writeRowsWithout(behind);
+    void killPrimaryWithLaggingReplicas(String... laggingReplicas) {
+        writeRowsWithout(laggingReplicas);
         sim.faults().kill("primary");
-        startReplication(behind);
+        startReplication(laggingReplicas);
     }
 
     /** Stops the I/O threads of these replicas, writes some rows and ends the load. */
-    void writeRowsWithout(String... behind) {
-        Stream.of(behind).forEach(name -> sim.server(name).stopReplication(ReplicationThreads.IO));
+    void writeRowsWithout(String... laggingReplicas) {
+        Stream.of(laggingReplicas).forEach(name -> sim.server(name).stopReplication(ReplicationThreads.IO));
         awaitRows(20);
         stopLoad();
     }
@@ -195,14 +196,14 @@ final class SimCluster {
     }
 
     /** The running servers that are not read-only. */
-    List<String> writable() {
+    List<String> writableServers() {
         return sim.servers().stream()
                 .filter(server -> server.isRunning() && !server.isReadOnly())
                 .map(SimServer::name)
                 .toList();
     }
 
-    List<Write> acknowledged() {
+    List<Write> acknowledgedWrites() {
         return sim.network().writes().stream().filter(Write::isAcknowledged).toList();
     }
 
@@ -213,16 +214,16 @@ final class SimCluster {
     }
 
     /** Asserts that the successor is the only writable server and has no source, and that the others follow it. */
-    void assertFollowedBy(RecoveryRecord recovery, String... replicas) {
+    void assertReplicasFollowSuccessor(RecoveryRecord recovery, String... replicas) {
         SimServer promoted = successorOf(recovery);
         assertThat(promoted.isWritable()).as("whether %s is writable", promoted).isTrue();
         assertThat(promoted.source()).as("source of %s", promoted).isEmpty();
-        Write marker = load.write(promoted);
-        await("a commit on " + promoted, marker::isAcknowledged);
+        Write testWrite = load.write(promoted);
+        await("a commit on " + promoted, testWrite::isAcknowledged);
         for (String name : replicas) {
             SimServer replica = sim.server(name);
             if (replica != promoted) {
-                await("the new row on " + name, () -> replica.has(marker));
+                await("the new row on " + name, () -> replica.has(testWrite));
                 assertRunningAndReadOnly(replica);
                 assertThat(replica.rows()).as("rows of %s", name).isEqualTo(promoted.rows());
                 assertThat(promoted.executed().contains(replica.executed()))
@@ -238,7 +239,7 @@ final class SimCluster {
     /** Asserts that the replicas have this source, and receive all rows of the running load. */
     void assertReplicateFrom(String source, String... replicas) {
         awaitRows(20);
-        List<Write> written = acknowledged();
+        List<Write> written = acknowledgedWrites();
         for (String name : replicas) {
             SimServer replica = sim.server(name);
             assertThat(replica.source()).as("source of %s", name).contains(sim.key(source));

@@ -14,7 +14,7 @@ class StallTest {
 
     private static final String[] REPLICAS = {"replica1", "replica2"};
 
-    private static void assertOutlastsAStall(Simulation sim, SimCluster cluster) {
+    private static void assertPrimaryKeepsItsRoleAfterAStall(Simulation sim, SimCluster cluster) {
         cluster.awaitRows(10);
 
         sim.faults().begin("primary", Outage.HANG);
@@ -27,12 +27,12 @@ class StallTest {
     }
 
     @Test
-    void anAsynchronousPrimaryOutlastsAShortStall() {
+    void anAsynchronousPrimaryKeepsItsRoleAfterAShortStall() {
         Simulation.run(sim -> {
             SimCluster cluster = new SimCluster(sim, REPLICAS);
             sim.start();
 
-            assertOutlastsAStall(sim, cluster);
+            assertPrimaryKeepsItsRoleAfterAStall(sim, cluster);
         });
     }
 
@@ -45,7 +45,7 @@ class StallTest {
             sim.configure(RecoveryKeys.FAILURE_CONFIRMATION_SECONDS, 15);
             sim.start();
 
-            assertOutlastsAStall(sim, cluster);
+            assertPrimaryKeepsItsRoleAfterAStall(sim, cluster);
         });
     }
 
@@ -68,7 +68,7 @@ class StallTest {
             cluster.awaitFailingFor("primary", Duration.ZERO);
             cluster.endDowntime("primary");
 
-            cluster.assertFollowedBy(cluster.awaitRecovery(), REPLICAS);
+            cluster.assertReplicasFollowSuccessor(cluster.awaitRecovery(), REPLICAS);
         });
     }
 }

@@ -22,7 +22,7 @@ class StuckReplicaTest {
 
             sim.faults().end("replica1");
 
-            cluster.assertFollowedBy(recovery, "replica1", "replica2");
+            cluster.assertReplicasFollowSuccessor(recovery, "replica1", "replica2");
             cluster.await("the end of the replica's downtime", () -> !cluster.isDowntimed("replica1"));
         });
     }

@@ -20,7 +20,7 @@ final class Applier {
     private int generation;
 
     private @Nullable Runnable onStopped;
-    private @Nullable BinlogCoordinates until;
+    private @Nullable BinlogCoordinates stopCoordinates;
 
     ReplicationError error = ReplicationError.NONE;
     boolean hasEverFailed;
@@ -46,7 +46,7 @@ final class Applier {
     void start(@Nullable BinlogCoordinates stopAt) {
         if (!isRunning) {
             isRunning = true;
-            until = stopAt;
+            stopCoordinates = stopAt;
             error = ReplicationError.NONE;
             wake();
         }
@@ -85,16 +85,18 @@ final class Applier {
         }
         Binlog.Entry next = channel.relayLog.peek();
         if (next == null) {
-            channel.executed = channel.read;
+            channel.executedCoordinates = channel.readCoordinates;
         }
-        if (until != null && !channel.executed.isEmpty() && channel.executed.compareTo(until) >= 0) {
+        if (stopCoordinates != null
+                && !channel.executedCoordinates.isEmpty()
+                && channel.executedCoordinates.compareTo(stopCoordinates) >= 0) {
             halt();
         } else if (next != null) {
             isApplying = true;
-            int expected = generation;
-            long due = next.transaction().loggedAt() + delay.toNanos() - server.now();
-            server.after(Math.max(0, due) + applyTime.toNanos(), () -> {
-                if (generation == expected) {
+            int expectedGeneration = generation;
+            long delayNanos = next.transaction().loggedAt() + delay.toNanos() - server.now();
+            server.after(Math.max(0, delayNanos) + applyTime.toNanos(), () -> {
+                if (generation == expectedGeneration) {
                     apply(next.transaction());
                 }
             });
@@ -103,12 +105,12 @@ final class Applier {
 
     private void apply(Transaction transaction) {
         TransactionId id = transaction.id();
-        Gtids logged = server.storage.binlog.logged;
+        Gtids logged = server.storage.binlog.loggedGtids;
         Write write = transaction.write();
         if (id.serverId() == server.serverId || skipsNext || (!server.isMariaDb() && logged.contains(id))) {
             skipsNext = false;
             server.storage.setSlavePos(id);
-            applied();
+            onApplied();
 
         } else if (server.isMariaDb() && server.isGtidStrict && id.sequence() <= logged.highest()) {
             fail(
@@ -119,11 +121,11 @@ final class Applier {
             fail(1062, "Could not execute Write_rows event; Duplicate entry '" + write.row() + "' for key 'PRIMARY'");
         } else {
             isCommitting = true;
-            server.commits.commit(transaction, true, this::applied);
+            server.commits.commit(transaction, true, this::onApplied);
         }
     }
 
-    private void applied() {
+    private void onApplied() {
         isCommitting = false;
         isApplying = false;
         channel.removeApplied();

@@ -15,8 +15,8 @@ final class Binlog {
     private static final int HEADER_BYTES = 200;
     private static final int TRANSACTION_BYTES = 300;
 
-    /** @param previous the GTIDs that had been logged when the file was created */
-    record File(String name, int firstIndex, Gtids previous) {}
+    /** @param previousGtids the GTIDs that had been logged when the file was created */
+    record File(String name, int firstIndex, Gtids previousGtids) {}
 
     /** @param isReplicated whether the SQL thread wrote the entry */
     record Entry(Transaction transaction, BinlogCoordinates end, boolean isReplicated) {}
@@ -25,24 +25,24 @@ final class Binlog {
     private final List<File> files = new ArrayList<>();
     private final List<Entry> entries = new ArrayList<>();
     /** Includes purged transactions, and those that wait for a semi-sync acknowledgement. */
-    final Gtids logged;
+    final Gtids loggedGtids;
 
     private int lastFileNumber;
 
     Binlog(Flavor flavor) {
         this.flavor = flavor;
-        logged = new Gtids(flavor);
+        loggedGtids = new Gtids(flavor);
         rotate();
     }
 
     void append(Transaction transaction, boolean isReplicated) {
         entries.add(new Entry(transaction, coordinates(current(), entries.size() + 1), isReplicated));
-        logged.add(transaction.id());
+        loggedGtids.add(transaction.id());
     }
 
     void rotate() {
         String number = Integer.toString(1_000_000 + ++lastFileNumber).substring(1);
-        files.add(new File("binlog." + number, entries.size(), logged.copy()));
+        files.add(new File("binlog." + number, entries.size(), loggedGtids.copy()));
     }
 
     /** Empty if the current file has no transaction. Earlier files were synced when they were closed. */
@@ -51,7 +51,7 @@ final class Binlog {
             return Optional.empty();
         }
         Entry last = entries.remove(entries.size() - 1);
-        logged.remove(last.transaction().id());
+        loggedGtids.remove(last.transaction().id());
         return Optional.of(last);
     }
 
@@ -65,19 +65,19 @@ final class Binlog {
     void reset() {
         files.clear();
         entries.clear();
-        logged.clear();
+        loggedGtids.clear();
         lastFileNumber = 0;
         rotate();
     }
 
     /** Records transactions that are in no file, as {@code SET gtid_purged} does. */
     void addPurged(Gtids purged) {
-        logged.addAll(purged);
-        files.forEach(file -> file.previous().addAll(purged));
+        loggedGtids.addAll(purged);
+        files.forEach(file -> file.previousGtids().addAll(purged));
     }
 
     Gtids purged() {
-        return files.get(0).previous();
+        return files.get(0).previousGtids();
     }
 
     /** The index of the oldest entry that is not purged. */
@@ -119,12 +119,12 @@ final class Binlog {
     }
 
     /** The index of the entry that starts at these coordinates; empty if they are not in the log. */
-    Optional<Integer> indexAt(BinlogCoordinates at) {
-        if (at.isEmpty()) {
+    Optional<Integer> indexAt(BinlogCoordinates coordinates) {
+        if (coordinates.isEmpty()) {
             return Optional.of(firstIndex());
         }
-        int offset = (int) Math.max(0, at.position() - HEADER_BYTES) / TRANSACTION_BYTES;
-        return file(at.file())
+        int offset = (int) Math.max(0, coordinates.position() - HEADER_BYTES) / TRANSACTION_BYTES;
+        return file(coordinates.file())
                 .filter(file -> file.firstIndex() + offset <= endIndex(file))
                 .map(file -> file.firstIndex() + offset);
     }

@@ -26,26 +26,26 @@ final class Channel {
     /** The transactions that are received and not yet applied, with their coordinates on the source. */
     final Deque<Binlog.Entry> relayLog = new ArrayDeque<>();
     /** MySQL's {@code Retrieved_Gtid_Set}. */
-    final Gtids retrieved;
+    final Gtids retrievedGtidSet;
     /** MariaDB's {@code Gtid_IO_Pos}. */
     @Nullable
     TransactionId ioPos;
 
     Positioning positioning;
     String user = "";
-    BinlogCoordinates read = UNKNOWN;
-    BinlogCoordinates executed = UNKNOWN;
+    BinlogCoordinates readCoordinates = UNKNOWN;
+    BinlogCoordinates executedCoordinates = UNKNOWN;
     private @Nullable InstanceKey source;
     private long relayPosition = 4;
     private boolean isStopping;
     /** Statements that wait for an unfinished {@code STOP REPLICA}. */
-    private final Deque<Runnable> queued = new ArrayDeque<>();
+    private final Deque<Runnable> queuedStatements = new ArrayDeque<>();
 
     Channel(SimServer server) {
         this.server = server;
         this.receiver = new Receiver(server, this);
         this.applier = new Applier(server, this);
-        this.retrieved = new Gtids(server.flavor());
+        this.retrievedGtidSet = new Gtids(server.flavor());
         this.positioning = defaultPositioning();
     }
 
@@ -76,7 +76,7 @@ final class Channel {
     Optional<GtidSet> retrievedGtids() {
         return server.isMariaDb()
                 ? Optional.ofNullable(ioPos).map(id -> id.toSet(Flavor.MARIADB))
-                : Optional.of(retrieved.toSet());
+                : Optional.of(retrievedGtidSet.toSet());
     }
 
     void append(Binlog.Entry entry) {
@@ -84,7 +84,7 @@ final class Channel {
         // Both flavors drop events with the replica's own server_id. MariaDB still advances its position past them.
         if (id.serverId() != server.serverId || server.isMariaDb()) {
             relayLog.add(entry);
-            retrieved.add(id);
+            retrievedGtidSet.add(id);
             ioPos = id;
             Write write = entry.transaction().write();
             if (write != null) {
@@ -94,30 +94,30 @@ final class Channel {
     }
 
     void removeApplied() {
-        executed = relayLog.remove().end();
+        executedCoordinates = relayLog.remove().end();
         relayPosition += 300;
     }
 
     /** Runs a replication statement once no {@code STOP REPLICA} is under way. */
     void whenIdle(Runnable statement) {
-        queued.add(statement);
+        queuedStatements.add(statement);
         runQueued();
     }
 
     private void runQueued() {
-        while (!isStopping && !queued.isEmpty()) {
-            queued.remove().run();
+        while (!isStopping && !queuedStatements.isEmpty()) {
+            queuedStatements.remove().run();
         }
     }
 
     /** Stops the SQL thread first, as both flavors do. */
-    void stop(ReplicationThreads threads, Execution execution) {
+    void stop(ReplicationThreads threads, StatementExecution execution) {
         isStopping = true;
         Runnable finish = () -> {
             isStopping = false;
             execution.succeed();
             // A later event, because the thread that has just stopped is still changing its state.
-            if (!queued.isEmpty()) {
+            if (!queuedStatements.isEmpty()) {
                 server.after(0, this::runQueued);
             }
         };
@@ -136,8 +136,8 @@ final class Channel {
         }
         if (positioning == Positioning.MARIADB_GTID && isStopped()) {
             purgeRelayLog();
-            read = UNKNOWN;
-            executed = UNKNOWN;
+            readCoordinates = UNKNOWN;
+            executedCoordinates = UNKNOWN;
             ioPos = server.storage.slavePos();
         }
         if (threads != ReplicationThreads.SQL) {
@@ -150,11 +150,11 @@ final class Channel {
 
     void changeSource(SourceChange change) throws ServerException {
         boolean keepsPositioning = change.positioning() == SourceChange.Positioning.UNCHANGED;
-        Positioning wanted = keepsPositioning
+        Positioning newPositioning = keepsPositioning
                 ? positioning
                 : Positioning.valueOf(change.positioning().name());
-        if (wanted == (server.isMariaDb() ? Positioning.ORACLE_GTID : Positioning.MARIADB_GTID)) {
-            throw server.error(0, server.flavor() + " cannot use " + wanted);
+        if (newPositioning == (server.isMariaDb() ? Positioning.ORACLE_GTID : Positioning.MARIADB_GTID)) {
+            throw server.error(0, server.flavor() + " cannot use " + newPositioning);
         }
         beginChange(true, !keepsPositioning);
         if (!change.source().equals(source)) {
@@ -162,10 +162,10 @@ final class Channel {
             receiver.hasConnected = false;
         }
         source = change.source();
-        positioning = wanted;
-        read = change.coordinates().orElse(UNKNOWN);
+        positioning = newPositioning;
+        readCoordinates = change.coordinates().orElse(UNKNOWN);
         if (isStopped()) {
-            executed = read;
+            executedCoordinates = readCoordinates;
         }
     }
 
@@ -209,8 +209,8 @@ final class Channel {
         source = null;
         user = "";
         ioPos = null;
-        read = UNKNOWN;
-        executed = UNKNOWN;
+        readCoordinates = UNKNOWN;
+        executedCoordinates = UNKNOWN;
         positioning = defaultPositioning();
         receiver.error = ReplicationError.NONE;
         applier.error = ReplicationError.NONE;
@@ -219,13 +219,13 @@ final class Channel {
 
     void purgeRelayLog() {
         relayLog.clear();
-        retrieved.clear();
-        read = executed;
+        retrievedGtidSet.clear();
+        readCoordinates = executedCoordinates;
         relayPosition = 4;
     }
 
     void crash() {
-        queued.clear();
+        queuedStatements.clear();
         isStopping = false;
         receiver.crash();
         applier.crash();

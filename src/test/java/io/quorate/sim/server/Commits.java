@@ -16,18 +16,19 @@ final class Commits {
     private static final long MAX_WAIT_MILLIS = Duration.ofDays(365).toMillis();
 
     /** A transaction that is in the binary log and waits for acknowledgements. */
-    private record Waiting(Transaction transaction, int index, long since, boolean isReplicated, Runnable onCommit) {}
+    private record WaitingCommit(
+            Transaction transaction, int index, long since, boolean isReplicated, Runnable onCommit) {}
 
-    private record PendingReadOnly(Execution execution, boolean withSuper) {}
+    private record PendingReadOnly(StatementExecution execution, boolean withSuper) {}
 
     private final SimServer server;
     private final Storage storage;
-    private final Deque<Waiting> waiting = new ArrayDeque<>();
+    private final Deque<WaitingCommit> waitingCommits = new ArrayDeque<>();
     private final List<PendingReadOnly> pendingReadOnly = new ArrayList<>();
     /** Writes that queue behind a pending {@code SET read_only}. */
-    private final List<Write> blocked = new ArrayList<>();
+    private final List<Write> blockedWrites = new ArrayList<>();
     /** The replicas' connections, including dead ones that the server has not noticed yet. */
-    final List<Dump> dumps = new ArrayList<>();
+    final List<BinlogDumpThread> binlogDumpThreads = new ArrayList<>();
 
     private long timerAt = Long.MAX_VALUE;
 
@@ -48,16 +49,16 @@ final class Commits {
         if (isRefused || hasRow(write.row())) {
             write.end(Write.State.REJECTED);
         } else if (!pendingReadOnly.isEmpty()) {
-            blocked.add(write);
+            blockedWrites.add(write);
         } else {
             Transaction transaction = new Transaction(storage.nextId(), write, server.now());
-            write.logged(transaction);
+            write.markLogged(transaction);
             commit(transaction, false, () -> {});
         }
     }
 
     boolean hasRow(long row) {
-        for (Waiting commit : waiting) {
+        for (WaitingCommit commit : waitingCommits) {
             Write write = commit.transaction().write();
             if (write != null && write.row() == row) {
                 return true;
@@ -68,11 +69,12 @@ final class Commits {
 
     /** Logs the transaction, and commits it once semi-sync allows. The SQL thread waits like any client. */
     void commit(Transaction transaction, boolean isReplicated, Runnable onCommit) {
-        Waiting commit = new Waiting(transaction, storage.binlog.size(), server.now(), isReplicated, onCommit);
+        WaitingCommit commit =
+                new WaitingCommit(transaction, storage.binlog.size(), server.now(), isReplicated, onCommit);
         storage.binlog.append(transaction, isReplicated);
-        dumps.forEach(Dump::sendSoon);
+        binlogDumpThreads.forEach(BinlogDumpThread::scheduleSend);
         if (isSemiSyncActive && !semiSync.waitsAlone() && semiSyncClients() < semiSync.waitForReplicas()) {
-            fallBack();
+            fallBackToAsync();
         }
         if (!isSemiSyncActive) {
             finish(commit, false);
@@ -81,67 +83,68 @@ final class Commits {
         if (!semiSync.isLossless()) {
             storage.commit(transaction, isReplicated);
         }
-        waiting.add(commit);
-        watchOldest();
+        waitingCommits.add(commit);
+        scheduleSemiSyncTimeout();
     }
 
     /** Only the oldest commit has a timer, so that a busy server does not fill the event queue. */
-    private void watchOldest() {
-        Waiting oldest = waiting.peek();
+    private void scheduleSemiSyncTimeout() {
+        WaitingCommit oldest = waitingCommits.peek();
         if (oldest == null) {
             return;
         }
-        long at = oldest.since()
+        long deadline = oldest.since()
                 + TimeUnit.MILLISECONDS.toNanos(Math.min(semiSync.timeout().toMillis(), MAX_WAIT_MILLIS));
-        if (at <= server.now()) {
-            fallBack();
-        } else if (at < timerAt) {
-            timerAt = at;
-            server.after(at - server.now(), () -> {
-                timerAt = timerAt == at ? Long.MAX_VALUE : timerAt;
-                watchOldest();
+        if (deadline <= server.now()) {
+            fallBackToAsync();
+        } else if (deadline < timerAt) {
+            timerAt = deadline;
+            server.after(deadline - server.now(), () -> {
+                timerAt = timerAt == deadline ? Long.MAX_VALUE : timerAt;
+                scheduleSemiSyncTimeout();
             });
         }
     }
 
-    private void finish(Waiting commit, boolean isAcknowledged) {
+    private void finish(WaitingCommit commit, boolean isAcknowledged) {
         storage.commit(commit.transaction(), commit.isReplicated());
         Write write = commit.transaction().write();
         if (write != null && !commit.isReplicated()) {
-            write.committed(isAcknowledged);
+            write.markCommitted(isAcknowledged);
         }
         commit.onCommit().run();
     }
 
     /** A replica has acknowledged more of the binary log. */
-    void acknowledged() {
+    void onAcknowledgement() {
         if (isSemiSyncEnabled && !isSemiSyncActive && isAcknowledged(storage.binlog.size() - 1)) {
             isSemiSyncActive = true;
             server.trace("semi-sync is active again");
         }
-        while (!waiting.isEmpty() && isAcknowledged(waiting.element().index())) {
-            finish(waiting.remove(), true);
+        while (!waitingCommits.isEmpty()
+                && isAcknowledged(waitingCommits.element().index())) {
+            finish(waitingCommits.remove(), true);
         }
         finishReadOnly();
     }
 
     private boolean isAcknowledged(int index) {
         int count = 0;
-        for (Dump dump : dumps) {
-            count += dump.hasAcknowledged(index) ? 1 : 0;
+        for (BinlogDumpThread binlogDumpThread : binlogDumpThreads) {
+            count += binlogDumpThread.hasAcknowledged(index) ? 1 : 0;
         }
         return count >= semiSync.waitForReplicas();
     }
 
-    private void fallBack() {
+    private void fallBackToAsync() {
         server.trace("semi-sync falls back to asynchronous replication");
         isSemiSyncActive = false;
         releaseAll();
     }
 
     private void releaseAll() {
-        while (!waiting.isEmpty()) {
-            finish(waiting.remove(), false);
+        while (!waitingCommits.isEmpty()) {
+            finish(waitingCommits.remove(), false);
         }
         finishReadOnly();
     }
@@ -156,11 +159,12 @@ final class Commits {
     }
 
     int semiSyncClients() {
-        return (int) dumps.stream().filter(Dump::isSemiSync).count();
+        return (int)
+                binlogDumpThreads.stream().filter(BinlogDumpThread::isSemiSync).count();
     }
 
     List<BusyClient> waitingClients(Duration minAge) {
-        return waiting.stream()
+        return waitingCommits.stream()
                 .filter(commit -> !commit.isReplicated() && server.now() - commit.since() > minAge.toNanos())
                 .map(commit -> new BusyClient(
                         commit.index(),
@@ -171,10 +175,10 @@ final class Commits {
     }
 
     int waitingCount() {
-        return waiting.size();
+        return waitingCommits.size();
     }
 
-    void setReadOnly(boolean withSuper, Duration lockWaitTimeout, Execution execution) {
+    void setReadOnly(boolean withSuper, Duration lockWaitTimeout, StatementExecution execution) {
         PendingReadOnly pending = new PendingReadOnly(execution, withSuper);
         pendingReadOnly.add(pending);
         finishReadOnly();
@@ -193,7 +197,7 @@ final class Commits {
     }
 
     private void finishReadOnly() {
-        if (pendingReadOnly.isEmpty() || (!waiting.isEmpty() && !isReadOnly)) {
+        if (pendingReadOnly.isEmpty() || (!waitingCommits.isEmpty() && !isReadOnly)) {
             return;
         }
         isReadOnly = true;
@@ -206,8 +210,8 @@ final class Commits {
     }
 
     private void unblock() {
-        List<Write> queued = List.copyOf(blocked);
-        blocked.clear();
+        List<Write> queued = List.copyOf(blockedWrites);
+        blockedWrites.clear();
         queued.forEach(this::write);
     }
 
@@ -226,21 +230,21 @@ final class Commits {
     }
 
     void closeDumps() {
-        List.copyOf(dumps).forEach(Dump::closeBySource);
+        List.copyOf(binlogDumpThreads).forEach(BinlogDumpThread::closeBySource);
     }
 
     /** On MySQL the commit of a killed connection keeps waiting. On MariaDB it completes. */
     int killClients() {
-        int killed = blocked.size();
-        blocked.forEach(write -> write.end(Write.State.UNKNOWN));
-        blocked.clear();
-        for (Waiting commit : List.copyOf(waiting)) {
+        int killed = blockedWrites.size();
+        blockedWrites.forEach(write -> write.end(Write.State.UNKNOWN));
+        blockedWrites.clear();
+        for (WaitingCommit commit : List.copyOf(waitingCommits)) {
             Write write = commit.transaction().write();
             if (write != null && !commit.isReplicated()) {
                 killed += write.state() == Write.State.PENDING ? 1 : 0;
                 write.end(Write.State.UNKNOWN);
                 if (server.isMariaDb()) {
-                    waiting.remove(commit);
+                    waitingCommits.remove(commit);
                     finish(commit, false);
                 }
             }
@@ -252,16 +256,16 @@ final class Commits {
     /** Crash recovery commits every transaction that is in the binary log, although no replica may have it. */
     void crash() {
         pendingReadOnly.clear();
-        blocked.forEach(write -> write.end(Write.State.UNKNOWN));
-        blocked.clear();
-        for (Waiting commit : waiting) {
+        blockedWrites.forEach(write -> write.end(Write.State.UNKNOWN));
+        blockedWrites.clear();
+        for (WaitingCommit commit : waitingCommits) {
             storage.commit(commit.transaction(), commit.isReplicated());
             Write write = commit.transaction().write();
             if (write != null && !commit.isReplicated()) {
                 write.end(Write.State.UNKNOWN);
             }
         }
-        waiting.clear();
+        waitingCommits.clear();
         timerAt = Long.MAX_VALUE;
         closeDumps();
     }

@@ -19,7 +19,7 @@ final class Connection {
     private static final int CLOSED = -1;
 
     /** The work of one call, which consists of {@link #query} and {@link #execute} steps. */
-    interface Body<T> {
+    interface CallBody<T> {
         T run() throws ServerException;
     }
 
@@ -32,8 +32,8 @@ final class Connection {
     }
 
     /** A statement that may have to wait on the server. It must end the execution. */
-    interface SlowChange {
-        void begin(SimServer server, Execution execution);
+    interface BlockingChange {
+        void begin(SimServer server, StatementExecution execution);
     }
 
     final SimGateways gateways;
@@ -41,11 +41,11 @@ final class Connection {
     final Duration callTimeout;
     private final Duration connectTimeout;
     private final SimNetwork network;
-    private final Agenda agenda;
+    private final ModelEventQueue eventQueue;
     private final @Nullable SimServer server;
 
     /** The incarnation of the server that accepted this connection. */
-    private int session = CLOSED;
+    private int sessionIncarnation = CLOSED;
 
     private Optional<BinlogStart> binlogStart = Optional.empty();
     private @Nullable Runnable onDisconnect;
@@ -63,16 +63,16 @@ final class Connection {
         this.callTimeout = callTimeout;
         this.connectTimeout = connectTimeout;
         this.network = gateways.network;
-        this.agenda = network.agenda;
+        this.eventQueue = network.eventQueue;
         this.server = network.find(key).orElse(null);
     }
 
     // Whole calls.
 
-    <T> T call(Duration timeout, Body<T> body) throws ServerException {
-        agenda.advance();
-        long end = agenda.now() + timeout.toNanos();
-        if (!agenda.await(gateways.tasks, end, () -> !isBusy)) {
+    <T> T call(Duration timeout, CallBody<T> body) throws ServerException {
+        eventQueue.advance();
+        long end = eventQueue.now() + timeout.toNanos();
+        if (!eventQueue.await(gateways.tasks, end, () -> !isBusy)) {
             throw SimServer.exception(
                     ProbeFailure.Kind.SERVER_ERROR,
                     0,
@@ -81,12 +81,12 @@ final class Connection {
         isBusy = true;
         deadline = end;
         cancelled = new CompletableFuture<>();
-        gateways.inUse.add(this);
+        gateways.openConnections.add(this);
         try {
             return body.run();
         } finally {
             isBusy = false;
-            agenda.wakeWaiters();
+            eventQueue.wakeWaiters();
         }
     }
 
@@ -102,7 +102,7 @@ final class Connection {
         run(() -> executeOnChannel(kind, text, change));
     }
 
-    void run(Execution.Effect steps) throws ServerException {
+    void run(StatementExecution.Effect steps) throws ServerException {
         call(callTimeout, () -> {
             steps.apply();
             return true;
@@ -111,70 +111,71 @@ final class Connection {
 
     /** Answers without blocking, as if nothing changed during the call. */
     <T> Reply<T> readNow(Duration timeout, Function<SimServer, T> query) {
-        agenda.advance();
+        eventQueue.advance();
         if (server == null) {
             return new Reply<>(null, unknownHost(), Duration.ZERO);
         }
-        if (!answers(server)) {
-            Duration took = (session == CLOSED && connectTimeout.compareTo(timeout) < 0) ? connectTimeout : timeout;
-            return new Reply<>(null, timedOut(), took);
+        if (!isResponding(server)) {
+            Duration elapsed =
+                    (sessionIncarnation == CLOSED && connectTimeout.compareTo(timeout) < 0) ? connectTimeout : timeout;
+            return new Reply<>(null, timedOut(), elapsed);
         }
-        Duration took = Duration.ofNanos(roundTrip(server));
+        Duration elapsed = Duration.ofNanos(roundTrip(server));
         if (!server.isUp()) {
-            return new Reply<>(null, refused(), took);
+            return new Reply<>(null, refused(), elapsed);
         }
         open(server);
-        return new Reply<>(query.apply(server), null, took);
+        return new Reply<>(query.apply(server), null, elapsed);
     }
 
     // The steps of a call.
 
     <T> T query(Query<T> query) throws ServerException {
-        return query.on(reach());
+        return query.on(sendRequest());
     }
 
     void execute(Statement.Kind kind, String text, Change change) throws ServerException {
-        executeSlowly(kind, text, (target, execution) -> execution.complete(() -> change.on(target)));
+        executeBlocking(kind, text, (target, execution) -> execution.complete(() -> change.on(target)));
     }
 
     /** A replication statement, which queues behind an unfinished {@code STOP REPLICA}. */
     void executeOnChannel(Statement.Kind kind, String text, Change change) throws ServerException {
-        executeSlowly(
+        executeBlocking(
                 kind,
                 text,
                 (target, execution) -> target.channel.whenIdle(() -> execution.complete(() -> change.on(target))));
     }
 
-    void executeSlowly(Statement.Kind kind, String text, SlowChange change) throws ServerException {
+    void executeBlocking(Statement.Kind kind, String text, BlockingChange change) throws ServerException {
         long sentAt = now();
-        int sentOn = session;
+        int incarnationAtSend = sessionIncarnation;
         SimServer target;
         try {
-            target = reach();
+            target = sendRequest();
         } catch (ServerException e) {
             if (server != null
                     && server.isHung()
-                    && server.incarnation() == sentOn
+                    && server.incarnation() == incarnationAtSend
                     && !network.isCut(gateways.node, server.name())) {
                 // The request is in the socket buffer, where closing the connection does not remove it.
-                SimServer hung = server;
-                hung.run(() -> {
-                    network.executesLate(new Statement(gateways.node, hung, kind, text, sentAt));
-                    change.begin(hung, new Execution());
+                SimServer hungServer = server;
+                hungServer.run(() -> {
+                    network.reportLateStatement(new Statement(gateways.node, hungServer, kind, text, sentAt));
+                    change.begin(hungServer, new StatementExecution());
                 });
             }
             throw e;
         }
-        Fate fate = network.fateOf(new Statement(gateways.node, target, kind, text, sentAt));
-        if (fate == Fate.FAIL) {
+        StatementOutcome outcome = network.outcomeOf(new Statement(gateways.node, target, kind, text, sentAt));
+        if (outcome == StatementOutcome.FAIL) {
             throw target.error(1105, "injected failure of " + text);
         }
-        Execution execution = new Execution();
+        StatementExecution execution = new StatementExecution();
         // The listener may have killed the server or made it hang.
-        if (fate != Fate.LOSE_REQUEST && target.incarnation() == session) {
-            agenda.change(() -> target.run(() -> change.begin(target, execution)));
+        if (outcome != StatementOutcome.LOSE_REQUEST && target.incarnation() == sessionIncarnation) {
+            eventQueue.change(() -> target.run(() -> change.begin(target, execution)));
         }
-        if (fate != Fate.EXECUTE) {
+        if (outcome != StatementOutcome.EXECUTE) {
             awaitOrFail(deadline, () -> false);
         }
         awaitReply(target, execution::isDone);
@@ -183,20 +184,20 @@ final class Connection {
 
     /** Waits on the server until the condition holds or the timeout expires, as a polling loop would. */
     boolean await(Duration limit, Predicate<SimServer> condition) throws ServerException {
-        SimServer target = reach();
+        SimServer target = sendRequest();
         long end = now() + limit.toNanos();
-        int expected = session;
+        int expectedIncarnation = sessionIncarnation;
         // The real gateway polls, so it has a recent reply for as long as the server answers.
         isPolling = true;
         try {
-            agenda.await(
+            eventQueue.await(
                     gateways.tasks,
                     Math.min(end, deadline),
-                    () -> cancelled.isDone() || target.incarnation() != expected || condition.test(target));
+                    () -> cancelled.isDone() || target.incarnation() != expectedIncarnation || condition.test(target));
         } finally {
             isPolling = false;
         }
-        waitingSince = answers(target) ? now() : waitingSince;
+        waitingSince = isResponding(target) ? now() : waitingSince;
         if (now() >= deadline) {
             throw timedOut();
         }
@@ -205,7 +206,7 @@ final class Connection {
     }
 
     /** Spends one round trip, and a login if necessary. Returns when the server has the request. */
-    private SimServer reach() throws ServerException {
+    private SimServer sendRequest() throws ServerException {
         if (server == null) {
             throw unknownHost();
         }
@@ -214,10 +215,11 @@ final class Connection {
         // Like the real gateway, this does not charge latency to the call's timeout.
         long latency = roundTrip(target);
         deadline += latency;
-        long limit =
-                session == CLOSED ? Math.min(deadline, waitingSince + latency + connectTimeout.toNanos()) : deadline;
+        long limit = sessionIncarnation == CLOSED
+                ? Math.min(deadline, waitingSince + latency + connectTimeout.toNanos())
+                : deadline;
         gateways.tasks.waitFor(cancelled, Duration.ofNanos(latency));
-        awaitOrFail(limit, () -> answers(target));
+        awaitOrFail(limit, () -> isResponding(target));
         if (!target.isUp()) {
             throw refused();
         }
@@ -226,15 +228,17 @@ final class Connection {
     }
 
     private void awaitReply(SimServer target, BooleanSupplier isReady) throws ServerException {
-        int expected = session;
-        awaitOrFail(deadline, () -> answers(target) && (target.incarnation() != expected || isReady.getAsBoolean()));
-        if (target.incarnation() != expected) {
+        int expectedIncarnation = sessionIncarnation;
+        awaitOrFail(
+                deadline,
+                () -> isResponding(target) && (target.incarnation() != expectedIncarnation || isReady.getAsBoolean()));
+        if (target.incarnation() != expectedIncarnation) {
             throw refused();
         }
     }
 
     private void awaitOrFail(long limit, BooleanSupplier condition) throws ServerException {
-        boolean isMet = agenda.await(gateways.tasks, limit, () -> cancelled.isDone() || condition.getAsBoolean());
+        boolean isMet = eventQueue.await(gateways.tasks, limit, () -> cancelled.isDone() || condition.getAsBoolean());
         if (cancelled.isDone()) {
             throw failure(ProbeFailure.Kind.TIMEOUT, " had not answered when the call was cancelled");
         }
@@ -244,27 +248,27 @@ final class Connection {
     }
 
     /** Whether the server replies, or its host resets the connection. */
-    private boolean answers(SimServer target) {
+    private boolean isResponding(SimServer target) {
         return target.hasPower() && !target.isHung() && !network.isCut(gateways.node, target.name());
     }
 
     private long roundTrip(SimServer target) {
-        boolean logsIn = session != target.incarnation() && target.isRunning();
+        boolean needsLogin = sessionIncarnation != target.incarnation() && target.isRunning();
         return 2
                 * network.latency(31 * gateways.node.hashCode() + target.serverId)
-                * (logsIn ? 1 + LOGIN_ROUND_TRIPS : 1);
+                * (needsLogin ? 1 + LOGIN_ROUND_TRIPS : 1);
     }
 
     private void open(SimServer target) {
-        if (session != target.incarnation()) {
-            session = target.incarnation();
+        if (sessionIncarnation != target.incarnation()) {
+            sessionIncarnation = target.incarnation();
             binlogStart = Optional.empty();
-            gateways.inUse.add(this);
+            gateways.openConnections.add(this);
         }
     }
 
     boolean isOpen() {
-        return session != CLOSED;
+        return sessionIncarnation != CLOSED;
     }
 
     /** A probe reads this once on each connection, and forgets it while the server is a read-only replica. */
@@ -276,21 +280,21 @@ final class Connection {
     }
 
     long now() {
-        agenda.advance();
-        return agenda.now();
+        eventQueue.advance();
+        return eventQueue.now();
     }
 
     Optional<Duration> replyWaitTime() {
-        if (isPolling && server != null && answers(server)) {
+        if (isPolling && server != null && isResponding(server)) {
             waitingSince = now();
         }
         return isBusy ? Optional.of(Duration.ofNanos(now() - waitingSince)) : Optional.empty();
     }
 
     void onDisconnect(Runnable listener) {
-        if (server != null && session == server.incarnation()) {
+        if (server != null && sessionIncarnation == server.incarnation()) {
             onDisconnect = listener;
-            server.watchers.add(this);
+            server.disconnectWatchers.add(this);
         }
     }
 
@@ -303,20 +307,20 @@ final class Connection {
     }
 
     void close() {
-        drop();
-        gateways.inUse.remove(this);
+        dropSession();
+        gateways.openConnections.remove(this);
         if (isBusy) {
             cancelled.complete(true);
-            agenda.advance();
-            agenda.wakeWaiters();
+            eventQueue.advance();
+            eventQueue.wakeWaiters();
         }
     }
 
-    private void drop() {
-        session = CLOSED;
+    private void dropSession() {
+        sessionIncarnation = CLOSED;
         onDisconnect = null;
         if (server != null) {
-            server.watchers.remove(this);
+            server.disconnectWatchers.remove(this);
         }
     }
 
@@ -332,10 +336,10 @@ final class Connection {
         return failure(ProbeFailure.Kind.UNKNOWN_HOST, " cannot be resolved to an address");
     }
 
-    private ServerException failure(ProbeFailure.Kind kind, String what) {
-        drop();
-        if (lastFailure == null || !lastFailure.failure().message().endsWith(what)) {
-            lastFailure = SimServer.exception(kind, 0, key + what);
+    private ServerException failure(ProbeFailure.Kind kind, String messageSuffix) {
+        dropSession();
+        if (lastFailure == null || !lastFailure.failure().message().endsWith(messageSuffix)) {
+            lastFailure = SimServer.exception(kind, 0, key + messageSuffix);
         }
         return lastFailure;
     }

@@ -6,7 +6,7 @@ import io.quorate.sandbox.ServerDistribution;
 class MariaDbContractIT extends ServerContract {
 
     @Override
-    ServerRig openRig() {
-        return new RealRig(ServerDistribution.MARIADB_11_4);
+    ContractServerFixture createFixture() {
+        return new RealServerFixture(ServerDistribution.MARIADB_11_4);
     }
 }

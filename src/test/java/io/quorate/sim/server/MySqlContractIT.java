@@ -6,7 +6,7 @@ import io.quorate.sandbox.ServerDistribution;
 class MySqlContractIT extends ServerContract {
 
     @Override
-    ServerRig openRig() {
-        return new RealRig(ServerDistribution.MYSQL_8_4);
+    ContractServerFixture createFixture() {
+        return new RealServerFixture(ServerDistribution.MYSQL_8_4);
     }
 }

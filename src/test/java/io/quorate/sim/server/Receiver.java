@@ -30,7 +30,7 @@ final class Receiver {
     /** Increased on each change of phase, which cancels the timers of the previous phase. */
     private int generation;
 
-    private @Nullable Dump dump;
+    private @Nullable BinlogDumpThread binlogDumpThread;
     private @Nullable Runnable onStopped;
     /** The {@code replica_net_timeout} with which the current connection was opened. */
     private long timeout;
@@ -83,29 +83,29 @@ final class Receiver {
         if (phase == Phase.CONNECTING) {
             onStopped = callback;
             if (!server.isMariaDb()) {
-                inThisPhase(MYSQL_STOP_DELAY, () -> enter(Phase.STOPPED));
+                scheduleUnlessPhaseChanges(MYSQL_STOP_DELAY, () -> enterPhase(Phase.STOPPED));
             }
         } else {
-            enter(Phase.STOPPED);
+            enterPhase(Phase.STOPPED);
             callback.run();
         }
     }
 
     void crash() {
         onStopped = null;
-        enter(Phase.STOPPED);
+        enterPhase(Phase.STOPPED);
         error = ReplicationError.NONE;
         hasConnected = false;
     }
 
-    private void enter(Phase next) {
+    private void enterPhase(Phase next) {
         phase = next;
         generation++;
         silentSince = Long.MIN_VALUE;
         isSemiSyncActive &= next != Phase.STOPPED;
-        if (dump != null) {
-            dump.closeByReplica();
-            dump = null;
+        if (binlogDumpThread != null) {
+            binlogDumpThread.closeByReplica();
+            binlogDumpThread = null;
         }
         Runnable callback = onStopped;
         if (callback != null) {
@@ -114,21 +114,21 @@ final class Receiver {
         }
     }
 
-    private void inThisPhase(long delay, Runnable action) {
-        int expected = generation;
+    private void scheduleUnlessPhaseChanges(long delay, Runnable action) {
+        int expectedGeneration = generation;
         server.after(delay, () -> {
-            if (generation == expected) {
+            if (generation == expectedGeneration) {
                 action.run();
             }
         });
     }
 
     private void connect() {
-        enter(Phase.CONNECTING);
+        enterPhase(Phase.CONNECTING);
         timeout = TimeUnit.SECONDS.toNanos(server.netTimeout);
         checkConnection();
-        inThisPhase(timeout, () -> {
-            if (source().filter(source -> source.isHung() && isLinkedTo(source)).isPresent()) {
+        scheduleUnlessPhaseChanges(timeout, () -> {
+            if (source().filter(source -> source.isHung() && canReach(source)).isPresent()) {
                 failAttempt(
                         2013,
                         "Lost connection to server at 'waiting for initial communication packet', system error: 110");
@@ -141,15 +141,15 @@ final class Receiver {
     /** Reacts to a change of the network or of the source's process. */
     void checkConnection() {
         if (phase == Phase.CONNECTING) {
-            inThisPhase(4 * server.latency(), this::logIn);
-        } else if (dump != null && dump.isReset()) {
-            inThisPhase(server.latency(), this::reconnect);
-        } else if (dump != null && dump.isFlowing()) {
+            scheduleUnlessPhaseChanges(4 * server.latency(), this::logIn);
+        } else if (binlogDumpThread != null && binlogDumpThread.isReset()) {
+            scheduleUnlessPhaseChanges(server.latency(), this::reconnect);
+        } else if (binlogDumpThread != null && binlogDumpThread.canDeliverEvents()) {
             if (silentSince != Long.MIN_VALUE) {
                 silentSince = Long.MIN_VALUE;
-                dump.sendSoon();
+                binlogDumpThread.scheduleSend();
             }
-        } else if (dump != null && silentSince == Long.MIN_VALUE) {
+        } else if (binlogDumpThread != null && silentSince == Long.MIN_VALUE) {
             awaitReadTimeout();
         }
     }
@@ -163,7 +163,7 @@ final class Receiver {
             // With a lowered timeout, an idle thread has timed out before and reconnected with the normal one.
             timeout = TimeUnit.SECONDS.toNanos(server.netTimeout);
         }
-        inThisPhase(timeout - idle % heartbeat.toNanos(), () -> {
+        scheduleUnlessPhaseChanges(timeout - idle % heartbeat.toNanos(), () -> {
             if (silentSince == since) {
                 reconnect();
             }
@@ -181,7 +181,7 @@ final class Receiver {
         return server.network.find(channel.source());
     }
 
-    private boolean isLinkedTo(SimServer source) {
+    private boolean canReach(SimServer source) {
         return !server.network.isCut(server.name(), source.name());
     }
 
@@ -192,7 +192,7 @@ final class Receiver {
             fail(13117, "Fatal error: Invalid (empty) username when attempting to connect to the master server.");
         } else if (source == null) {
             failAttempt(2005, "Unknown server host '" + channel.source().host() + "' (-2)");
-        } else if (!isLinkedTo(source) || !source.hasPower() || source.isHung()) {
+        } else if (!canReach(source) || !source.hasPower() || source.isHung()) {
             return;
         } else if (!source.isUp()) {
             failAttempt(2003, "Can't connect to server on '" + source.key() + "' (111)");
@@ -211,31 +211,31 @@ final class Receiver {
         error = ReplicationError.NONE;
         hasConnected = true;
         sourceUuid = source.uuid;
-        Dump opened;
+        BinlogDumpThread newDump;
         try {
-            opened = DumpRequest.open(source, server);
-        } catch (DumpRequest.Rejected e) {
+            newDump = BinlogDumpRequest.open(source, server);
+        } catch (BinlogDumpRequest.Rejected e) {
             fail(
                     server.isMariaDb() ? 1236 : 13114,
                     "Got fatal error 1236 from master when reading data from binary log: '" + e.getMessage() + "'");
             return;
         }
-        enter(Phase.CONNECTED);
+        enterPhase(Phase.CONNECTED);
         if (phase == Phase.CONNECTED) {
             server.trace("the I/O thread connected to " + source.key());
-            List.copyOf(source.commits.dumps).stream()
-                    .filter(old -> old.replica.serverId == server.serverId)
-                    .forEach(Dump::closeBySource);
-            source.commits.dumps.add(opened);
-            dump = opened;
+            List.copyOf(source.commits.binlogDumpThreads).stream()
+                    .filter(oldDump -> oldDump.replica.serverId == server.serverId)
+                    .forEach(BinlogDumpThread::closeBySource);
+            source.commits.binlogDumpThreads.add(newDump);
+            binlogDumpThread = newDump;
             lastReceivedAt = server.now();
-            opened.sendSoon();
+            newDump.scheduleSend();
         }
     }
 
-    void received(BinlogCoordinates end) {
+    void onEventsReceived(BinlogCoordinates end) {
         lastReceivedAt = server.now();
-        channel.read = end;
+        channel.readCoordinates = end;
         channel.applier.wake();
     }
 
@@ -246,15 +246,15 @@ final class Receiver {
                         + channel.source() + "' - retry-time: " + connectRetry.toSeconds()
                         + (server.isMariaDb() ? "  maximum-retries: 100000" : " retries: " + ++failedAttempts)
                         + " message: " + reason);
-        enter(Phase.SLEEPING);
+        enterPhase(Phase.SLEEPING);
         if (phase == Phase.SLEEPING) {
-            inThisPhase(connectRetry.toNanos(), this::connect);
+            scheduleUnlessPhaseChanges(connectRetry.toNanos(), this::connect);
         }
     }
 
     private void fail(int number, String message) {
         setError(number, message);
-        enter(Phase.STOPPED);
+        enterPhase(Phase.STOPPED);
     }
 
     private void setError(int number, String message) {

@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of a call that did not block.
  *
- * @param took how long the blocking call would have taken, had nothing changed meanwhile
+ * @param elapsed how long the blocking call would have taken, had nothing changed meanwhile
  */
-public record Reply<T>(@Nullable T value, @Nullable ServerException error, Duration took) {
+public record Reply<T>(@Nullable T value, @Nullable ServerException error, Duration elapsed) {
 
     public T get() throws ServerException {
         if (error != null) {

@@ -55,57 +55,57 @@ import org.junit.jupiter.api.TestInstance;
 @SuppressWarnings("NullAway.Init") // set before the first test
 abstract class ServerContract {
 
-    private static final int P = 0;
-    private static final int A = 1;
-    private static final int B = 2;
-    private static final Duration LONG = Duration.ofSeconds(30);
-    private static final Duration SHORT = Duration.ofMillis(200);
+    private static final int PRIMARY_INDEX = 0;
+    private static final int REPLICA_A = 1;
+    private static final int REPLICA_B = 2;
+    private static final Duration LONG_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration SHORT_TIMEOUT = Duration.ofMillis(200);
     private static final Duration SECOND = Duration.ofSeconds(1);
 
-    private final List<ServerGateway> opened = new ArrayList<>();
-    private ServerRig rig;
+    private final List<ServerGateway> openGateways = new ArrayList<>();
+    private ContractServerFixture servers;
     private ServerGateways gateways;
     private SoftAssertions softly;
     private ServerGateway primary;
-    private ServerGateway a;
-    private ServerGateway b;
+    private ServerGateway replicaA;
+    private ServerGateway replicaB;
 
-    abstract ServerRig openRig();
+    abstract ContractServerFixture createFixture();
 
     @BeforeAll
     void startServers() {
-        rig = openRig();
+        servers = createFixture();
     }
 
     @AfterAll
     void stopServers() {
-        if (rig != null) {
-            rig.close();
+        if (servers != null) {
+            servers.close();
         }
     }
 
     @BeforeEach
     void buildTopology() throws ServerException {
         softly = new SoftAssertions();
-        rig.reset();
-        gateways = rig.gateways();
-        primary = connect(P);
-        a = connect(A);
-        b = connect(B);
-        for (int replica : List.of(A, B)) {
-            rig.replicate(replica, P);
+        servers.reset();
+        gateways = servers.gateways();
+        primary = connect(PRIMARY_INDEX);
+        replicaA = connect(REPLICA_A);
+        replicaB = connect(REPLICA_B);
+        for (int replica : List.of(REPLICA_A, REPLICA_B)) {
+            servers.replicate(replica, PRIMARY_INDEX);
         }
-        a.setReadOnly(true, true);
-        b.setReadOnly(true, true);
-        commit(P, 1);
-        awaitApplied(a, primary);
-        awaitApplied(b, primary);
+        replicaA.setReadOnly(true, true);
+        replicaB.setReadOnly(true, true);
+        commit(PRIMARY_INDEX, 1);
+        awaitApplied(replicaA, primary);
+        awaitApplied(replicaB, primary);
     }
 
     @AfterEach
     void verify() {
-        opened.forEach(ServerGateway::close);
-        opened.clear();
+        openGateways.forEach(ServerGateway::close);
+        openGateways.clear();
         softly.assertAll();
     }
 
@@ -113,43 +113,44 @@ abstract class ServerContract {
 
     @Test
     void aHealthyTopologyAgreesOnRowsPositionsAndRoles() throws ServerException {
-        commit(P, 2);
-        awaitApplied(a, primary);
+        commit(PRIMARY_INDEX, 2);
+        awaitApplied(replicaA, primary);
         BinlogCoordinates end = primary.readBinlogEnd().orElseThrow();
-        await("equal coordinates", () -> channel(a).executedCoordinates().equals(end));
+        await("equal coordinates", () -> channel(replicaA).executedCoordinates().equals(end));
         Instance source = primary.probe();
-        Instance replica = a.probe();
+        Instance replica = replicaA.probe();
         ReplicationChannel channel = replica.channel().orElseThrow();
 
-        softly.assertThat(rig.rows(A)).containsExactlyInAnyOrder(1L, 2L);
+        softly.assertThat(servers.rows(REPLICA_A)).containsExactlyInAnyOrder(1L, 2L);
         softly.assertThat(replica.gtid().executed()).isEqualTo(source.gtid().executed());
         softly.assertThat(executed(primary).count()).isEqualTo(2);
         softly.assertThat(channel.retrievedGtids()).isEqualTo(source.gtid().executed());
         softly.assertThat(channel.readCoordinates()).isEqualTo(end);
-        softly.assertThat(channel.source()).isEqualTo(rig.key(P));
+        softly.assertThat(channel.source()).isEqualTo(servers.key(PRIMARY_INDEX));
         softly.assertThat(channel.sourceUuid()).isEqualTo(source.serverUuid());
         softly.assertThat(channel.isReplicating() && channel.usesGtid()).isTrue();
         softly.assertThat(replica.lag()).isEqualTo(ReplicationLag.ofSeconds(0));
         softly.assertThat(replica.hindrances()).isEqualTo(ServerImpairments.NONE);
         softly.assertThat(replica.gtid().logStart()).isEmpty();
-        softly.assertThat(source.replicas()).containsExactlyInAnyOrder(rig.key(A), rig.key(B));
+        softly.assertThat(source.replicas()).containsExactlyInAnyOrder(servers.key(REPLICA_A), servers.key(REPLICA_B));
         softly.assertThat(source.channels()).isEmpty();
         softly.assertThat(source.gtid().purged().isPresent()).isEqualTo(!isMariaDb());
         softly.assertThat(source.gtid().binlogState().isPresent()).isEqualTo(isMariaDb());
         softly.assertThat(source.settings().value("relay_log_recovery")).contains(isMariaDb() ? "OFF" : "0");
-        softly.assertThat(a.netTimeout()).isEqualTo(60);
+        softly.assertThat(replicaA.netTimeout()).isEqualTo(60);
     }
 
     @Test
     void readOnlyRefusesClientsButNotReplication() throws ServerException {
-        softly.assertThat(outcome(rig.insert(A, 9))).isEqualTo(REJECTED);
-        softly.assertThat(a.readStatus().isSuperReadOnly()).isEqualTo(!isMariaDb());
+        softly.assertThat(outcome(servers.insert(REPLICA_A, 9))).isEqualTo(REJECTED);
+        softly.assertThat(replicaA.readStatus().isSuperReadOnly()).isEqualTo(!isMariaDb());
 
-        a.setReadOnly(false, false);
+        replicaA.setReadOnly(false, false);
 
-        softly.assertThat(a.readStatus().isReadOnly() || a.readStatus().isSuperReadOnly())
+        softly.assertThat(replicaA.readStatus().isReadOnly()
+                        || replicaA.readStatus().isSuperReadOnly())
                 .isFalse();
-        softly.assertThat(outcome(rig.insert(A, 9))).isEqualTo(ACKNOWLEDGED);
+        softly.assertThat(outcome(servers.insert(REPLICA_A, 9))).isEqualTo(ACKNOWLEDGED);
     }
 
     @Test
@@ -161,43 +162,44 @@ abstract class ServerContract {
         }
         primary.clients().setOfflineMode(true);
 
-        softly.assertThat(outcome(rig.insert(P, 2))).isEqualTo(REJECTED);
+        softly.assertThat(outcome(servers.insert(PRIMARY_INDEX, 2))).isEqualTo(REJECTED);
         softly.assertThat(primary.probe().settings().isOn("offline_mode")).isTrue();
         softly.assertThat(primary.readStatus().isReadOnly()).isFalse();
-        await("an I/O error", () -> channel(a).ioError().isPresent());
-        softly.assertThat(channel(a).ioError().number()).isEqualTo(3032);
-        softly.assertThat(channel(a).ioThread()).isEqualTo(ThreadState.CONNECTING);
+        await("an I/O error", () -> channel(replicaA).ioError().isPresent());
+        softly.assertThat(channel(replicaA).ioError().number()).isEqualTo(3032);
+        softly.assertThat(channel(replicaA).ioThread()).isEqualTo(ThreadState.CONNECTING);
     }
 
     @Test
     void aDelayedReplicaReceivesWithoutApplying() throws ServerException {
-        delay(a);
-        commit(P, 2);
-        awaitReceived(a, primary);
+        setOneHourDelay(replicaA);
+        commit(PRIMARY_INDEX, 2);
+        awaitReceived(replicaA, primary);
 
-        softly.assertThat(a.awaitRelayLogsApplied("", SHORT)).isFalse();
-        softly.assertThat(channel(a).isReplicating()).isTrue();
-        softly.assertThat(channel(a).isSqlThreadUpToDate()).isFalse();
-        softly.assertThat(rig.rows(A)).containsExactly(1L);
+        softly.assertThat(replicaA.awaitRelayLogsApplied("", SHORT_TIMEOUT)).isFalse();
+        softly.assertThat(channel(replicaA).isReplicating()).isTrue();
+        softly.assertThat(channel(replicaA).isSqlThreadUpToDate()).isFalse();
+        softly.assertThat(servers.rows(REPLICA_A)).containsExactly(1L);
     }
 
     @Test
     void theSqlThreadStopsAtTheGivenCoordinates() throws ServerException {
-        a.stopReplication("", BOTH);
-        commit(P, 2);
+        replicaA.stopReplication("", BOTH);
+        commit(PRIMARY_INDEX, 2);
         BinlogCoordinates until = primary.readBinlogEnd().orElseThrow();
-        commit(P, 3);
+        commit(PRIMARY_INDEX, 3);
 
-        a.startUntil("", until);
+        replicaA.startUntil("", until);
 
-        await("the SQL thread's stop", () -> !channel(a).sqlThread().isRunning());
-        softly.assertThat(rig.rows(A)).containsExactlyInAnyOrder(1L, 2L);
-        softly.assertThat(channel(a).executedCoordinates()).isEqualTo(until);
+        await("the SQL thread's stop", () -> !channel(replicaA).sqlThread().isRunning());
+        softly.assertThat(servers.rows(REPLICA_A)).containsExactlyInAnyOrder(1L, 2L);
+        softly.assertThat(channel(replicaA).executedCoordinates()).isEqualTo(until);
     }
 
     @Test
     void onlyMySqlWaitsForTransactionsThatTheServerWroteItself() throws ServerException {
-        softly.assertThat(primary.awaitExecuted(executed(primary), SHORT)).isEqualTo(!isMariaDb());
+        softly.assertThat(primary.awaitExecuted(executed(primary), SHORT_TIMEOUT))
+                .isEqualTo(!isMariaDb());
     }
 
     // Statements that keep or delete the relay log.
@@ -205,452 +207,460 @@ abstract class ServerContract {
     @Test
     void theRelayLogSurvivesWhileOneThreadRuns() throws ServerException {
         leaveRowInRelayLog(2);
-        softly.assertThat(a.awaitRelayLogsApplied("", LONG)).isFalse();
-        softly.assertThat(channel(a).lag().isKnown()).isFalse();
+        softly.assertThat(replicaA.awaitRelayLogsApplied("", LONG_TIMEOUT)).isFalse();
+        softly.assertThat(channel(replicaA).lag().isKnown()).isFalse();
 
-        a.startReplication("", SQL);
-        a.stopReplication("", IO);
+        replicaA.startReplication("", SQL);
+        replicaA.stopReplication("", IO);
 
-        softly.assertThat(a.awaitRelayLogsApplied("", LONG)).isTrue();
-        softly.assertThat(rig.rows(A)).containsExactlyInAnyOrder(1L, 2L);
-        softly.assertThat(channel(a).isStoppedByOperator()).isTrue();
+        softly.assertThat(replicaA.awaitRelayLogsApplied("", LONG_TIMEOUT)).isTrue();
+        softly.assertThat(servers.rows(REPLICA_A)).containsExactlyInAnyOrder(1L, 2L);
+        softly.assertThat(channel(replicaA).isStoppedByOperator()).isTrue();
     }
 
     @Test
     void mariaDbDeletesTheRelayLogWhenAThreadStartsWhileBothAreStopped() throws ServerException {
         leaveRowInRelayLog(2);
-        a.stopReplication("", IO);
-        softly.assertThat(channel(a).retrievedGtids()).contains(executed(primary));
+        replicaA.stopReplication("", IO);
+        softly.assertThat(channel(replicaA).retrievedGtids()).contains(executed(primary));
 
-        a.startReplication("", SQL);
+        replicaA.startReplication("", SQL);
 
-        softly.assertThat(a.awaitRelayLogsApplied("", LONG)).isTrue();
-        softly.assertThat(rig.rows(A).contains(2L)).isEqualTo(!isMariaDb());
-        softly.assertThat(channel(a).retrievedGtids()).contains(executed(a));
+        softly.assertThat(replicaA.awaitRelayLogsApplied("", LONG_TIMEOUT)).isTrue();
+        softly.assertThat(servers.rows(REPLICA_A).contains(2L)).isEqualTo(!isMariaDb());
+        softly.assertThat(channel(replicaA).retrievedGtids()).contains(executed(replicaA));
     }
 
     @Test
     void changingTheSourceWithBothThreadsStoppedDeletesTheRelayLog() throws ServerException {
-        b.stopReplication("", BOTH);
+        replicaB.stopReplication("", BOTH);
         leaveRowInRelayLog(2);
-        a.stopReplication("", IO);
+        replicaA.stopReplication("", IO);
 
-        a.changeSource("", byGtid(B));
+        replicaA.changeSource("", byGtid(REPLICA_B));
 
-        softly.assertThat(channel(a).readCoordinates().isEmpty()).isTrue();
+        softly.assertThat(channel(replicaA).readCoordinates().isEmpty()).isTrue();
         // MariaDB still reports the deleted transactions as retrieved, until a thread starts.
-        softly.assertThat(channel(a).retrievedGtids())
+        softly.assertThat(channel(replicaA).retrievedGtids())
                 .contains(isMariaDb() ? executed(primary) : OracleGtidSet.empty());
-        a.startReplication("", BOTH);
-        awaitConnected(a);
-        softly.assertThat(a.awaitRelayLogsApplied("", LONG)).isTrue();
-        softly.assertThat(rig.rows(A)).containsExactly(1L);
+        replicaA.startReplication("", BOTH);
+        awaitConnected(replicaA);
+        softly.assertThat(replicaA.awaitRelayLogsApplied("", LONG_TIMEOUT)).isTrue();
+        softly.assertThat(servers.rows(REPLICA_A)).containsExactly(1L);
     }
 
     @Test
-    void anyOtherChangeWithBothThreadsStoppedDeletesTheRelayLogToo() throws ServerException {
+    void changingTheDelayWithBothThreadsStoppedDeletesTheRelayLog() throws ServerException {
         leaveRowInRelayLog(2);
-        a.stopReplication("", IO);
+        replicaA.stopReplication("", IO);
 
-        a.channelSettings().setDelay("", Duration.ZERO);
-        a.startReplication("", SQL);
+        replicaA.channelSettings().setDelay("", Duration.ZERO);
+        replicaA.startReplication("", SQL);
 
-        softly.assertThat(a.awaitRelayLogsApplied("", LONG)).isTrue();
-        softly.assertThat(rig.rows(A)).containsExactly(1L);
+        softly.assertThat(replicaA.awaitRelayLogsApplied("", LONG_TIMEOUT)).isTrue();
+        softly.assertThat(servers.rows(REPLICA_A)).containsExactly(1L);
     }
 
     @Test
     void onlyMySqlChangesTheSourceWhileTheSqlThreadRunsAndKeepsTheRelayLog() throws ServerException {
-        SourceChange hostOnly = new SourceChange(rig.key(B), SourceChange.Positioning.UNCHANGED, Optional.empty());
-        delay(a);
-        commit(P, 2);
-        awaitReceived(a, primary);
-        softly.assertThat(errorOf(() -> a.changeSource("", hostOnly))).isEqualTo(isMariaDb() ? 1198 : 3021);
-        a.stopReplication("", IO);
+        SourceChange hostOnly =
+                new SourceChange(servers.key(REPLICA_B), SourceChange.Positioning.UNCHANGED, Optional.empty());
+        setOneHourDelay(replicaA);
+        commit(PRIMARY_INDEX, 2);
+        awaitReceived(replicaA, primary);
+        softly.assertThat(errorOf(() -> replicaA.changeSource("", hostOnly))).isEqualTo(isMariaDb() ? 1198 : 3021);
+        replicaA.stopReplication("", IO);
 
-        softly.assertThat(errorOf(() -> a.changeSource("", byGtid(B)))).isEqualTo(isMariaDb() ? 1198 : 3081);
-        softly.assertThat(errorOf(() -> a.changeSource("", hostOnly))).isEqualTo(isMariaDb() ? 1198 : 0);
-        softly.assertThat(executed(a).union(channel(a).retrievedGtids().orElseThrow()))
+        softly.assertThat(errorOf(() -> replicaA.changeSource("", byGtid(REPLICA_B))))
+                .isEqualTo(isMariaDb() ? 1198 : 3081);
+        softly.assertThat(errorOf(() -> replicaA.changeSource("", hostOnly))).isEqualTo(isMariaDb() ? 1198 : 0);
+        softly.assertThat(executed(replicaA)
+                        .union(channel(replicaA).retrievedGtids().orElseThrow()))
                 .isEqualTo(executed(primary));
     }
 
     @Test
-    void resetNeedsStoppedThreadsAndKeepsWhatWasExecuted() throws ServerException {
+    void resetReplicaNeedsStoppedThreadsAndKeepsExecutedGtids() throws ServerException {
         leaveRowInRelayLog(2);
-        GtidSet before = executed(a);
-        softly.assertThat(errorOf(() -> a.resetReplication(""))).isEqualTo(isMariaDb() ? 1198 : 3081);
-        a.stopReplication("", BOTH);
+        GtidSet before = executed(replicaA);
+        softly.assertThat(errorOf(() -> replicaA.resetReplication(""))).isEqualTo(isMariaDb() ? 1198 : 3081);
+        replicaA.stopReplication("", BOTH);
 
-        a.resetReplication("");
+        replicaA.resetReplication("");
 
-        softly.assertThat(a.readStatus().channels()).isEmpty();
-        softly.assertThat(executed(a)).isEqualTo(before);
-        softly.assertThat(errorOf(() -> a.stopReplication("", BOTH))).isZero();
-        softly.assertThat(errorOf(() -> a.resetReplication(""))).isZero();
-        softly.assertThat(errorOf(() -> a.startReplication("", BOTH))).isEqualTo(1200);
+        softly.assertThat(replicaA.readStatus().channels()).isEmpty();
+        softly.assertThat(executed(replicaA)).isEqualTo(before);
+        softly.assertThat(errorOf(() -> replicaA.stopReplication("", BOTH))).isZero();
+        softly.assertThat(errorOf(() -> replicaA.resetReplication(""))).isZero();
+        softly.assertThat(errorOf(() -> replicaA.startReplication("", BOTH))).isEqualTo(1200);
     }
 
     // Repointing.
 
     @Test
     void aReplicaAndTheOldPrimaryFollowAPromotedReplica() throws ServerException {
-        b.stopReplication("", BOTH);
-        commit(P, 2);
-        awaitApplied(a, primary);
+        replicaB.stopReplication("", BOTH);
+        commit(PRIMARY_INDEX, 2);
+        awaitApplied(replicaA, primary);
         primary.setReadOnly(true, true);
-        promote(a);
-        commit(A, 3);
+        promote(replicaA);
+        commit(REPLICA_A, 3);
 
-        repoint(b, A);
-        primary.channelSettings().copyOptions("", b.channelSettings().readOptions(""));
+        repoint(replicaB, REPLICA_A);
+        primary.channelSettings().copyOptions("", replicaB.channelSettings().readOptions(""));
         softly.assertThat(primary.probe().isReplica()).isFalse();
         primary.channelSettings().setCredentials("", ReplicationCredentials.of("repl", Secret.of("repl")));
         if (isMariaDb()) {
             primary.history().mergeBinlogPosition();
         }
-        repoint(primary, A);
+        repoint(primary, REPLICA_A);
 
-        awaitApplied(b, a);
-        awaitApplied(primary, a);
-        for (int server : List.of(P, A, B)) {
-            softly.assertThat(rig.rows(server)).containsExactlyInAnyOrder(1L, 2L, 3L);
+        awaitApplied(replicaB, replicaA);
+        awaitApplied(primary, replicaA);
+        for (int server : List.of(PRIMARY_INDEX, REPLICA_A, REPLICA_B)) {
+            softly.assertThat(servers.rows(server)).containsExactlyInAnyOrder(1L, 2L, 3L);
         }
-        softly.assertThat(executed(a).count()).isEqualTo(3);
-        softly.assertThat(executed(b)).isEqualTo(executed(a));
-        softly.assertThat(executed(primary)).isEqualTo(executed(a));
+        softly.assertThat(executed(replicaA).count()).isEqualTo(3);
+        softly.assertThat(executed(replicaB)).isEqualTo(executed(replicaA));
+        softly.assertThat(executed(primary)).isEqualTo(executed(replicaA));
     }
 
     @Test
     void onlyMariaDbRejectsAReplicaThatIsAheadOfItsNewSource() throws ServerException {
-        a.stopReplication("", BOTH);
-        commit(P, 2);
-        awaitApplied(b, primary);
-        promote(a);
-        commit(A, 3);
+        replicaA.stopReplication("", BOTH);
+        commit(PRIMARY_INDEX, 2);
+        awaitApplied(replicaB, primary);
+        promote(replicaA);
+        commit(REPLICA_A, 3);
 
-        repoint(b, A);
+        repoint(replicaB, REPLICA_A);
 
         if (isMariaDb()) {
-            awaitRejected(b);
+            awaitRejected(replicaB);
         } else {
-            awaitApplied(b, a);
-            softly.assertThat(rig.rows(B)).containsExactlyInAnyOrder(1L, 2L, 3L);
+            awaitApplied(replicaB, replicaA);
+            softly.assertThat(servers.rows(REPLICA_B)).containsExactlyInAnyOrder(1L, 2L, 3L);
         }
-        softly.assertThat(rig.rows(A)).containsExactlyInAnyOrder(1L, 3L);
+        softly.assertThat(servers.rows(REPLICA_A)).containsExactlyInAnyOrder(1L, 3L);
     }
 
     @Test
     void aReplicatedTransactionKeepsItsServerIdInTheBinaryLog() throws ServerException {
-        a.binaryLogs().flush();
+        replicaA.binaryLogs().flush();
         BinlogCoordinates start =
-                BinlogCoordinates.binary(a.readBinlogEnd().orElseThrow().file(), 0);
-        commit(P, 2);
-        awaitApplied(a, primary);
-        promote(a);
-        commit(A, 3);
+                BinlogCoordinates.binary(replicaA.readBinlogEnd().orElseThrow().file(), 0);
+        commit(PRIMARY_INDEX, 2);
+        awaitApplied(replicaA, primary);
+        promote(replicaA);
+        commit(REPLICA_A, 3);
 
-        List<BinlogEvent> events = a.binaryLogs().events(start, "", 100).stream()
+        List<BinlogEvent> events = replicaA.binaryLogs().events(start, "", 100).stream()
                 .filter(event -> event.type().equals("Gtid"))
                 .toList();
 
         Instance writer = primary.probe();
         softly.assertThat(events.stream().map(BinlogEvent::serverId))
-                .containsExactly(writer.serverId(), a.probe().serverId());
+                .containsExactly(writer.serverId(), replicaA.probe().serverId());
         softly.assertThat(events.get(0).text())
                 .endsWith(
                         isMariaDb()
                                 ? "GTID 0-" + writer.serverId() + "-2"
                                 : "GTID_NEXT= '" + writer.serverUuid() + ":2'");
-        softly.assertThat(a.binaryLogs().events(events.get(1).coordinates(), "", 1))
+        softly.assertThat(replicaA.binaryLogs().events(events.get(1).coordinates(), "", 1))
                 .containsExactly(events.get(1));
-        softly.assertThat(errorOf(() -> a.binaryLogs().events(BinlogCoordinates.binary("none.000001", 0), "", 1)))
+        softly.assertThat(
+                        errorOf(() -> replicaA.binaryLogs().events(BinlogCoordinates.binary("none.000001", 0), "", 1)))
                 .isEqualTo(1220);
     }
 
     @Test
     void aSourceRejectsAReplicaThatNeedsPurgedTransactions() throws ServerException {
-        b.stopReplication("", BOTH);
-        commit(P, 2);
-        awaitApplied(a, primary);
-        a.binaryLogs().flush();
-        String current = a.readBinlogEnd().orElseThrow().file();
+        replicaB.stopReplication("", BOTH);
+        commit(PRIMARY_INDEX, 2);
+        awaitApplied(replicaA, primary);
+        replicaA.binaryLogs().flush();
+        String current = replicaA.readBinlogEnd().orElseThrow().file();
         await("the purge", () -> {
-            a.binaryLogs().purgeTo(current);
-            return a.binaryLogs().list().size() == 1;
+            replicaA.binaryLogs().purgeTo(current);
+            return replicaA.binaryLogs().list().size() == 1;
         });
-        softly.assertThat(a.binaryLogs().previousGtids(current)).contains(executed(a));
+        softly.assertThat(replicaA.binaryLogs().previousGtids(current)).contains(executed(replicaA));
 
-        repoint(b, A);
+        repoint(replicaB, REPLICA_A);
 
-        awaitRejected(b);
-        softly.assertThat(rig.rows(B)).containsExactly(1L);
+        awaitRejected(replicaB);
+        softly.assertThat(servers.rows(REPLICA_B)).containsExactly(1L);
     }
 
     @Test
     void aSourceThatLacksItsOwnTransactionsRejectsAReplicaThatHasThem() throws ServerException {
-        promote(a);
-        commit(A, 2);
-        commit(A, 3);
-        repoint(b, A);
-        awaitApplied(b, a);
-        b.stopReplication("", BOTH);
+        promote(replicaA);
+        commit(REPLICA_A, 2);
+        commit(REPLICA_A, 3);
+        repoint(replicaB, REPLICA_A);
+        awaitApplied(replicaB, replicaA);
+        replicaB.stopReplication("", BOTH);
         await("the end of the dump thread", () -> {
-            a.binaryLogs().flush();
-            return a.binaryLogs().dumpThreadHosts().isEmpty();
+            replicaA.binaryLogs().flush();
+            return replicaA.binaryLogs().dumpThreadHosts().isEmpty();
         });
-        a.history().reset();
-        commit(A, 4);
+        replicaA.history().reset();
+        commit(REPLICA_A, 4);
 
-        b.startReplication("", BOTH);
+        replicaB.startReplication("", BOTH);
 
-        awaitRejected(b);
-        softly.assertThat(rig.rows(B)).containsExactlyInAnyOrder(1L, 2L, 3L);
+        awaitRejected(replicaB);
+        softly.assertThat(servers.rows(REPLICA_B)).containsExactlyInAnyOrder(1L, 2L, 3L);
     }
 
     // Divergence.
 
     @Test
     void anErrantTransactionStopsOnlyStrictMariaDb() throws ServerException {
-        a.setReadOnly(false, true);
-        commit(A, 9);
-        softly.assertThat(executed(primary).contains(executed(a))).isFalse();
+        replicaA.setReadOnly(false, true);
+        commit(REPLICA_A, 9);
+        softly.assertThat(executed(primary).contains(executed(replicaA))).isFalse();
 
-        commit(P, 2);
+        commit(PRIMARY_INDEX, 2);
 
         if (isMariaDb()) {
-            await("an SQL error", () -> channel(a).sqlError().isPresent());
-            softly.assertThat(channel(a).sqlError().number()).isEqualTo(1950);
-            softly.assertThat(rig.rows(A)).containsExactlyInAnyOrder(1L, 9L);
+            await("an SQL error", () -> channel(replicaA).sqlError().isPresent());
+            softly.assertThat(channel(replicaA).sqlError().number()).isEqualTo(1950);
+            softly.assertThat(servers.rows(REPLICA_A)).containsExactlyInAnyOrder(1L, 9L);
         } else {
-            awaitApplied(a, primary);
-            softly.assertThat(rig.rows(A)).containsExactlyInAnyOrder(1L, 2L, 9L);
+            awaitApplied(replicaA, primary);
+            softly.assertThat(servers.rows(REPLICA_A)).containsExactlyInAnyOrder(1L, 2L, 9L);
         }
     }
 
     @Test
     void aDuplicateRowStopsTheSqlThreadUntilTheTransactionIsSkipped() throws ServerException {
-        a.setReadOnly(false, true);
-        commit(A, 2);
-        commit(P, 2);
+        replicaA.setReadOnly(false, true);
+        commit(REPLICA_A, 2);
+        commit(PRIMARY_INDEX, 2);
         await(
                 "an SQL error",
-                () -> channel(a).sqlError().isPresent()
-                        && !channel(a).sqlThread().isRunning());
-        FailingTransaction failing = a.history().failingTransaction("").orElseThrow();
+                () -> channel(replicaA).sqlError().isPresent()
+                        && !channel(replicaA).sqlThread().isRunning());
+        FailingTransaction failing = replicaA.history().failingTransaction("").orElseThrow();
         // Strict MariaDB checks the sequence number before the row.
         softly.assertThat(failing.errorNumber()).isEqualTo(isMariaDb() ? 1950 : 1062);
-        softly.assertThat(channel(a).ioThread()).isEqualTo(ThreadState.RUNNING);
+        softly.assertThat(channel(replicaA).ioThread()).isEqualTo(ThreadState.RUNNING);
 
         if (isMariaDb()) {
-            a.stopReplication("", BOTH);
-            a.history().skipNext("");
+            replicaA.stopReplication("", BOTH);
+            replicaA.history().skipNext("");
         } else {
-            a.history().injectEmpty(failing.gtid().orElseThrow());
+            replicaA.history().injectEmpty(failing.gtid().orElseThrow());
         }
-        a.startReplication("", BOTH);
-        commit(P, 3);
+        replicaA.startReplication("", BOTH);
+        commit(PRIMARY_INDEX, 3);
 
-        awaitApplied(a, primary);
-        softly.assertThat(rig.rows(A)).containsExactlyInAnyOrder(1L, 2L, 3L);
-        softly.assertThat(channel(a).sqlError().isPresent()).isFalse();
+        awaitApplied(replicaA, primary);
+        softly.assertThat(servers.rows(REPLICA_A)).containsExactlyInAnyOrder(1L, 2L, 3L);
+        softly.assertThat(channel(replicaA).sqlError().isPresent()).isFalse();
     }
 
     @Test
     void withoutStrictModeOnlyAConflictStopsAnErrantReplica() throws ServerException {
         if (isMariaDb()) {
-            rig.disableGtidStrictMode(A);
+            servers.disableGtidStrictMode(REPLICA_A);
         }
-        a.setReadOnly(false, true);
-        commit(A, 8);
-        commit(A, 9);
-        commit(P, 2);
-        awaitApplied(a, primary);
-        softly.assertThat(executed(primary).contains(executed(a))).isFalse();
-        softly.assertThat(executed(a).contains(executed(primary))).isTrue();
+        replicaA.setReadOnly(false, true);
+        commit(REPLICA_A, 8);
+        commit(REPLICA_A, 9);
+        commit(PRIMARY_INDEX, 2);
+        awaitApplied(replicaA, primary);
+        softly.assertThat(executed(primary).contains(executed(replicaA))).isFalse();
+        softly.assertThat(executed(replicaA).contains(executed(primary))).isTrue();
 
-        commit(P, 9);
+        commit(PRIMARY_INDEX, 9);
 
-        await("an SQL error", () -> channel(a).sqlError().isPresent());
-        softly.assertThat(channel(a).sqlError().number()).isEqualTo(1062);
-        softly.assertThat(rig.rows(A)).containsExactlyInAnyOrder(1L, 2L, 8L, 9L);
+        await("an SQL error", () -> channel(replicaA).sqlError().isPresent());
+        softly.assertThat(channel(replicaA).sqlError().number()).isEqualTo(1062);
+        softly.assertThat(servers.rows(REPLICA_A)).containsExactlyInAnyOrder(1L, 2L, 8L, 9L);
     }
 
     // Crashes and hangs.
 
     @Test
-    void replicasNoticeAKilledPrimaryAtOnceAndRetryOnlyLater() throws ServerException {
+    void replicasNoticeAKilledPrimaryAtOnceButWaitForTheConnectRetry() throws ServerException {
         Instance before = primary.probe();
         CompletableFuture<Boolean> disconnected = new CompletableFuture<>();
         primary.onDisconnect(() -> disconnected.complete(true));
 
-        rig.kill(P);
+        servers.kill(PRIMARY_INDEX);
 
-        softly.assertThat(rig.tasks().waitFor(disconnected, LONG)).isTrue();
+        softly.assertThat(servers.tasks().waitFor(disconnected, LONG_TIMEOUT)).isTrue();
         softly.assertThat(failureOf(primary::probe)).contains(ProbeFailure.Kind.REFUSED);
         await(
                 "connection errors",
-                () -> channel(a).isFailingToConnect() && channel(b).isFailingToConnect());
-        softly.assertThat(channel(a).ioThread()).isEqualTo(ThreadState.CONNECTING);
-        await("an unknown lag", () -> !channel(a).lag().isKnown());
-        softly.assertThat(a.ioErrorAge("").isPresent()).isEqualTo(!isMariaDb());
-        softly.assertThat(a.reconnectReplication("", SECOND)).isFalse();
-        softly.assertThat(channel(a).ioError().number()).isEqualTo(2003);
-        softly.assertThat(channel(a).ioError().message()).containsPattern("[( ]111[ )]");
-        b.stopReplication("", BOTH);
-        b.changeSource("", byGtid(A));
-        softly.assertThat(channel(b).ioError().isLostConnection()).isTrue();
-        b.startReplication("", BOTH);
-        awaitConnected(b);
-        softly.assertThat(channel(b).ioError().isPresent()).isFalse();
+                () -> channel(replicaA).isFailingToConnect()
+                        && channel(replicaB).isFailingToConnect());
+        softly.assertThat(channel(replicaA).ioThread()).isEqualTo(ThreadState.CONNECTING);
+        await("an unknown lag", () -> !channel(replicaA).lag().isKnown());
+        softly.assertThat(replicaA.ioErrorAge("").isPresent()).isEqualTo(!isMariaDb());
+        softly.assertThat(replicaA.reconnectReplication("", SECOND)).isFalse();
+        softly.assertThat(channel(replicaA).ioError().number()).isEqualTo(2003);
+        softly.assertThat(channel(replicaA).ioError().message()).containsPattern("[( ]111[ )]");
+        replicaB.stopReplication("", BOTH);
+        replicaB.changeSource("", byGtid(REPLICA_A));
+        softly.assertThat(channel(replicaB).ioError().isLostConnection()).isTrue();
+        replicaB.startReplication("", BOTH);
+        awaitConnected(replicaB);
+        softly.assertThat(channel(replicaB).ioError().isPresent()).isFalse();
 
-        Duration sinceKill = timeOf(() -> rig.start(P));
+        Duration sinceKill = timeOf(() -> servers.start(PRIMARY_INDEX));
 
         Instance after = primary.probe();
         softly.assertThat(after.isReadOnly()).isFalse();
-        softly.assertThat(after.uptime()).isLessThan(sinceKill.plus(LONG));
+        softly.assertThat(after.uptime()).isLessThan(sinceKill.plus(LONG_TIMEOUT));
         softly.assertThat(after.gtid().executed()).isEqualTo(before.gtid().executed());
         softly.assertThat(after.gtid().logStart().map(BinlogStart::previous))
                 .isEqualTo(before.gtid().executed());
         softly.assertThat(after.binaryLog().coordinates().number())
                 .isEqualTo(before.binaryLog().coordinates().number() + 1);
-        softly.assertThat(channel(a).isFailingToConnect()).isTrue();
-        softly.assertThat(a.reconnectReplication("", LONG)).isTrue();
+        softly.assertThat(channel(replicaA).isFailingToConnect()).isTrue();
+        softly.assertThat(replicaA.reconnectReplication("", LONG_TIMEOUT)).isTrue();
     }
 
     @Test
     void onlyMySqlKeepsItsRelayLogAcrossARestart() throws ServerException {
         leaveRowInRelayLog(2);
-        rig.kill(P);
-        rig.kill(A);
+        servers.kill(PRIMARY_INDEX);
+        servers.kill(REPLICA_A);
 
-        rig.start(A);
+        servers.start(REPLICA_A);
 
-        await("a connection error", () -> channel(a).isFailingToConnect());
-        softly.assertThat(a.awaitRelayLogsApplied("", LONG)).isTrue();
-        softly.assertThat(rig.rows(A).contains(2L)).isEqualTo(!isMariaDb());
-        softly.assertThat(a.probe().hindrances().channelsNeverConnected()).containsExactly("");
-        softly.assertThat(a.readStatus().isReadOnly()).isFalse();
+        await("a connection error", () -> channel(replicaA).isFailingToConnect());
+        softly.assertThat(replicaA.awaitRelayLogsApplied("", LONG_TIMEOUT)).isTrue();
+        softly.assertThat(servers.rows(REPLICA_A).contains(2L)).isEqualTo(!isMariaDb());
+        softly.assertThat(replicaA.probe().hindrances().channelsNeverConnected())
+                .containsExactly("");
+        softly.assertThat(replicaA.readStatus().isReadOnly()).isFalse();
     }
 
     @Test
     void replicasNoticeAHungPrimaryOnlyWhenTheyReconnect() throws ServerException {
-        rig.hang(P);
+        servers.hang(PRIMARY_INDEX);
 
-        softly.assertThat(failureOf(() -> primary.ping(SHORT))).contains(ProbeFailure.Kind.TIMEOUT);
-        softly.assertThat(channel(a).isReplicating()).isTrue();
+        softly.assertThat(failureOf(() -> primary.ping(SHORT_TIMEOUT))).contains(ProbeFailure.Kind.TIMEOUT);
+        softly.assertThat(channel(replicaA).isReplicating()).isTrue();
         // MySQL reports the progress of its workers only every 300 ms.
-        await("no lag", () -> channel(a).lag().equals(ReplicationLag.ofSeconds(0)));
-        softly.assertThat(a.reconnectReplication("", SECOND)).isFalse();
-        await("a connection error", () -> channel(a).isFailingToConnect());
-        softly.assertThat(channel(a).ioError().number()).isEqualTo(2013);
-        softly.assertThat(a.netTimeout()).isEqualTo(60);
-        softly.assertThat(errorOf(() -> b.stopReplication("", BOTH))).isZero();
+        await("no lag", () -> channel(replicaA).lag().equals(ReplicationLag.ofSeconds(0)));
+        softly.assertThat(replicaA.reconnectReplication("", SECOND)).isFalse();
+        await("a connection error", () -> channel(replicaA).isFailingToConnect());
+        softly.assertThat(channel(replicaA).ioError().number()).isEqualTo(2013);
+        softly.assertThat(replicaA.netTimeout()).isEqualTo(60);
+        softly.assertThat(errorOf(() -> replicaB.stopReplication("", BOTH))).isZero();
     }
 
     @Test
     void aReplicaGivesUpOnAHungPrimaryAfterItsNetTimeout() throws ServerException {
-        a.stopReplication("", BOTH);
-        a.resetReplication("");
-        rig.setNetTimeout(A, SECOND);
-        rig.replicate(A, P);
-        awaitConnected(a);
+        replicaA.stopReplication("", BOTH);
+        replicaA.resetReplication("");
+        servers.setNetTimeout(REPLICA_A, SECOND);
+        servers.replicate(REPLICA_A, PRIMARY_INDEX);
+        awaitConnected(replicaA);
 
-        rig.hang(P);
+        servers.hang(PRIMARY_INDEX);
 
-        await("a connection error", () -> channel(a).isFailingToConnect());
-        softly.assertThat(channel(a).ioError().number()).isEqualTo(2013);
-        softly.assertThat(channel(b).isReplicating()).isTrue();
+        await("a connection error", () -> channel(replicaA).isFailingToConnect());
+        softly.assertThat(channel(replicaA).ioError().number()).isEqualTo(2013);
+        softly.assertThat(channel(replicaB).isReplicating()).isTrue();
     }
 
     @Test
     void anIoThreadThatConnectsToAHungSourceDelaysItsStop() throws ServerException {
-        a.stopReplication("", IO);
-        rig.hang(P);
-        a.startReplication("", IO);
-        rig.tasks().sleep(SHORT);
-        softly.assertThat(channel(a).ioThread()).isEqualTo(ThreadState.CONNECTING);
-        softly.assertThat(channel(a).ioError().isPresent()).isFalse();
-        ServerGateway second = connect(A);
+        replicaA.stopReplication("", IO);
+        servers.hang(PRIMARY_INDEX);
+        replicaA.startReplication("", IO);
+        servers.tasks().sleep(SHORT_TIMEOUT);
+        softly.assertThat(channel(replicaA).ioThread()).isEqualTo(ThreadState.CONNECTING);
+        softly.assertThat(channel(replicaA).ioError().isPresent()).isFalse();
+        ServerGateway secondConnection = connect(REPLICA_A);
 
         CompletableFuture<Optional<ProbeFailure.Kind>> stop =
-                rig.fork(() -> failureOf(() -> second.stopReplication("", IO)));
+                servers.fork(() -> failureOf(() -> secondConnection.stopReplication("", IO)));
 
         await(
                 "a pending stop",
-                () -> stop.isDone() || a.clients().blockage(false).equals(Optional.of(Blockage.STOP_PENDING)));
-        softly.assertThat(rig.tasks().waitFor(stop, SHORT)).isFalse();
-        second.close();
-        softly.assertThat(rig.tasks().await(stop)).contains(ProbeFailure.Kind.TIMEOUT);
-        rig.resume(P);
-        await("the abandoned stop", () -> channel(a).ioThread() == ThreadState.STOPPED);
+                () -> stop.isDone() || replicaA.clients().blockage(false).equals(Optional.of(Blockage.STOP_PENDING)));
+        softly.assertThat(servers.tasks().waitFor(stop, SHORT_TIMEOUT)).isFalse();
+        secondConnection.close();
+        softly.assertThat(servers.tasks().await(stop)).contains(ProbeFailure.Kind.TIMEOUT);
+        servers.resume(PRIMARY_INDEX);
+        await("the abandoned stop", () -> channel(replicaA).ioThread() == ThreadState.STOPPED);
     }
 
     @Test
     void onlyMySqlInterruptsAnIoThreadThatConnectsToAHungSource() throws ServerException {
-        a.stopReplication("", IO);
-        rig.hang(P);
-        a.startReplication("", IO);
-        rig.tasks().sleep(SHORT);
+        replicaA.stopReplication("", IO);
+        servers.hang(PRIMARY_INDEX);
+        replicaA.startReplication("", IO);
+        servers.tasks().sleep(SHORT_TIMEOUT);
 
-        ServerGateway second = connect(A);
+        ServerGateway secondConnection = connect(REPLICA_A);
         CompletableFuture<Optional<ProbeFailure.Kind>> stop =
-                rig.fork(() -> failureOf(() -> second.stopReplication("", IO)));
+                servers.fork(() -> failureOf(() -> secondConnection.stopReplication("", IO)));
 
-        softly.assertThat(rig.tasks().waitFor(stop, Duration.ofSeconds(10))).isEqualTo(!isMariaDb());
-        rig.resume(P);
-        softly.assertThat(rig.tasks().await(stop)).isEmpty();
+        softly.assertThat(servers.tasks().waitFor(stop, Duration.ofSeconds(10))).isEqualTo(!isMariaDb());
+        servers.resume(PRIMARY_INDEX);
+        softly.assertThat(servers.tasks().await(stop)).isEmpty();
     }
 
     @Test
     void aHungServerExecutesAnAbandonedStatementWhenItResumes() throws ServerException {
-        rig.hang(A);
+        servers.hang(REPLICA_A);
         CompletableFuture<Optional<ProbeFailure.Kind>> call =
-                rig.fork(() -> failureOf(() -> a.setReadOnly(false, true)));
+                servers.fork(() -> failureOf(() -> replicaA.setReadOnly(false, true)));
         await(
                 "the request",
-                () -> a.replyWaitTime()
-                        .filter(time -> time.compareTo(SHORT) > 0)
+                () -> replicaA.replyWaitTime()
+                        .filter(time -> time.compareTo(SHORT_TIMEOUT) > 0)
                         .isPresent());
-        a.close();
-        softly.assertThat(rig.tasks().await(call)).contains(ProbeFailure.Kind.TIMEOUT);
+        replicaA.close();
+        softly.assertThat(servers.tasks().await(call)).contains(ProbeFailure.Kind.TIMEOUT);
 
-        rig.resume(A);
+        servers.resume(REPLICA_A);
 
         await(
                 "the statement's effect",
-                () -> !a.readStatus().isSuperReadOnly()
-                        && (!isMariaDb() || !a.readStatus().isReadOnly()));
+                () -> !replicaA.readStatus().isSuperReadOnly()
+                        && (!isMariaDb() || !replicaA.readStatus().isReadOnly()));
     }
 
     // Semi-sync.
 
     @Test
     void anAcknowledgementMeansThatTheCommitIsInARelayLog() throws ServerException {
-        enableSemiSync(LONG);
-        a.stopReplication("", SQL);
+        enableSemiSync(LONG_TIMEOUT);
+        replicaA.stopReplication("", SQL);
 
-        commit(P, 2);
+        commit(PRIMARY_INDEX, 2);
 
         SemiSync state = primary.probe().semiSync();
         softly.assertThat(state.sourceActive() && state.isLossless()).isTrue();
         softly.assertThat(state.sourceClients()).isEqualTo(1);
-        softly.assertThat(a.probe().semiSync().replicaActive()).isTrue();
-        awaitReceived(a, primary);
-        softly.assertThat(rig.rows(A)).containsExactly(1L);
+        softly.assertThat(replicaA.probe().semiSync().replicaActive()).isTrue();
+        awaitReceived(replicaA, primary);
+        softly.assertThat(servers.rows(REPLICA_A)).containsExactly(1L);
     }
 
     @Test
     void aWaitingCommitIsInvisibleButReachesAsynchronousReplicas() throws ServerException {
         GtidSet before = executed(primary);
-        Supplier<Write.State> write = waitingCommit(2);
+        Supplier<Write.State> write = startWaitingCommit(2);
 
-        await("the row on the asynchronous replica", () -> rig.rows(B).contains(2L));
+        await(
+                "the row on the asynchronous replica",
+                () -> servers.rows(REPLICA_B).contains(2L));
         softly.assertThat(write.get()).isEqualTo(PENDING);
-        softly.assertThat(rig.rows(P)).containsExactly(1L);
+        softly.assertThat(servers.rows(PRIMARY_INDEX)).containsExactly(1L);
         softly.assertThat(executed(primary).countBeyond(before)).isEqualTo(isMariaDb() ? 1 : 0);
-        softly.assertThat(a.probe().semiSync().replicaActive()).isFalse();
+        softly.assertThat(replicaA.probe().semiSync().replicaActive()).isFalse();
 
-        a.startReplication("", IO);
+        replicaA.startReplication("", IO);
 
         softly.assertThat(outcome(write)).isEqualTo(ACKNOWLEDGED);
         softly.assertThat(primary.probe().semiSync().sourceActive()).isTrue();
@@ -658,7 +668,7 @@ abstract class ServerContract {
 
     @Test
     void aWaitingCommitBlocksReadOnlyAndIsAcknowledgedWhenSemiSyncIsDisabled() throws ServerException {
-        Supplier<Write.State> write = waitingCommit(2);
+        Supplier<Write.State> write = startWaitingCommit(2);
 
         softly.assertThat(errorOf(() -> primary.setReadOnly(true, true, SECOND)))
                 .isEqualTo(1205);
@@ -670,45 +680,48 @@ abstract class ServerContract {
 
     @Test
     void killedClientsAreNeverToldThatTheirWaitingCommitsSucceeded() throws ServerException {
-        Supplier<Write.State> write = waitingCommit(2);
-        ServerGateway second = connect(P);
-        CompletableFuture<Integer> readOnly = rig.fork(() -> errorOf(() -> second.setReadOnly(true, true, LONG)));
+        Supplier<Write.State> write = startWaitingCommit(2);
+        ServerGateway secondConnection = connect(PRIMARY_INDEX);
+        CompletableFuture<Integer> readOnly =
+                servers.fork(() -> errorOf(() -> secondConnection.setReadOnly(true, true, LONG_TIMEOUT)));
         await("a pending SET", () -> primary.clients().isSetReadOnlyPending());
 
         primary.clients().disconnect();
 
         softly.assertThat(outcome(write)).isEqualTo(UNKNOWN);
-        softly.assertThat(rig.tasks().waitFor(readOnly, SECOND))
+        softly.assertThat(servers.tasks().waitFor(readOnly, SECOND))
                 .as("KILL ends the wait")
                 .isEqualTo(isMariaDb());
         primary.setSemiSyncSource(false);
-        softly.assertThat(rig.tasks().await(readOnly)).isZero();
-        softly.assertThat(rig.rows(P)).containsExactlyInAnyOrder(1L, 2L);
+        softly.assertThat(servers.tasks().await(readOnly)).isZero();
+        softly.assertThat(servers.rows(PRIMARY_INDEX)).containsExactlyInAnyOrder(1L, 2L);
     }
 
     @Test
-    void afterTheTimeoutCommitsSucceedWithoutAReplicaUntilOneCatchesUp() throws ServerException {
-        enableSemiSync(SHORT);
-        a.stopReplication("", IO);
+    void semiSyncFallsBackAfterItsTimeoutAndResumesWhenAReplicaCatchesUp() throws ServerException {
+        enableSemiSync(SHORT_TIMEOUT);
+        replicaA.stopReplication("", IO);
 
-        commit(P, 2);
+        commit(PRIMARY_INDEX, 2);
 
         softly.assertThat(primary.probe().semiSync().sourceActive()).isFalse();
-        a.startReplication("", IO);
+        replicaA.startReplication("", IO);
         await("active semi-sync", () -> primary.probe().semiSync().sourceActive());
     }
 
     @Test
-    void aReplicaThatEnablesSemiSyncAcknowledgesOnlyLaterCommits() throws ServerException {
-        Supplier<Write.State> write = waitingCommit(2);
-        await("the row on the asynchronous replica", () -> rig.rows(B).contains(2L));
+    void aReplicaThatEnablesSemiSyncSendsNoAcknowledgementUntilTheNextCommit() throws ServerException {
+        Supplier<Write.State> write = startWaitingCommit(2);
+        await(
+                "the row on the asynchronous replica",
+                () -> servers.rows(REPLICA_B).contains(2L));
 
-        b.setSemiSyncReplica(true);
-        softly.assertThat(b.probe().semiSync().replicaActive()).isFalse();
-        b.stopReplication("", IO);
-        b.startReplication("", IO);
-        awaitConnected(b);
-        rig.tasks().sleep(SHORT);
+        replicaB.setSemiSyncReplica(true);
+        softly.assertThat(replicaB.probe().semiSync().replicaActive()).isFalse();
+        replicaB.stopReplication("", IO);
+        replicaB.startReplication("", IO);
+        awaitConnected(replicaB);
+        servers.tasks().sleep(SHORT_TIMEOUT);
 
         softly.assertThat(write.get()).isEqualTo(PENDING);
         primary.binaryLogs().writePseudoGtid("FLUSH TABLES `_quorate_`.`none`");
@@ -716,46 +729,48 @@ abstract class ServerContract {
     }
 
     @Test
-    void aRestartCommitsWhatWaitedForAnAcknowledgement() throws ServerException {
-        b.stopReplication("", IO);
-        Supplier<Write.State> write = waitingCommit(2);
+    void aRestartCommitsTransactionsThatWaitedForAnAcknowledgement() throws ServerException {
+        replicaB.stopReplication("", IO);
+        Supplier<Write.State> write = startWaitingCommit(2);
 
-        rig.kill(P);
-        rig.start(P);
+        servers.kill(PRIMARY_INDEX);
+        servers.start(PRIMARY_INDEX);
 
         softly.assertThat(outcome(write)).isEqualTo(UNKNOWN);
-        softly.assertThat(rig.rows(P)).containsExactlyInAnyOrder(1L, 2L);
+        softly.assertThat(servers.rows(PRIMARY_INDEX)).containsExactlyInAnyOrder(1L, 2L);
         softly.assertThat(primary.probe().semiSync().sourceEnabled()).isFalse();
     }
 
     @Test
     void theSourceSideOfSemiSyncBlocksAReplicasSqlThread() throws ServerException {
-        a.configureSemiSync(new SemiSyncSettings(LONG, 1, true, true));
-        a.setSemiSyncSource(true);
+        replicaA.configureSemiSync(new SemiSyncSettings(LONG_TIMEOUT, 1, true, true));
+        replicaA.setSemiSyncSource(true);
 
-        commit(P, 2);
+        commit(PRIMARY_INDEX, 2);
 
-        await("a waiting SQL thread", () -> a.clients().blockage(true).equals(Optional.of(Blockage.SEMI_SYNC_WAIT)));
-        softly.assertThat(a.probe().hindrances().appliersWaitFor()).startsWith("Waiting for semi-sync ACK");
-        softly.assertThat(rig.rows(A)).containsExactly(1L);
-        a.setSemiSyncSource(false);
-        await("the row", () -> rig.rows(A).contains(2L));
+        await(
+                "a waiting SQL thread",
+                () -> replicaA.clients().blockage(true).equals(Optional.of(Blockage.SEMI_SYNC_WAIT)));
+        softly.assertThat(replicaA.probe().hindrances().appliersWaitFor()).startsWith("Waiting for semi-sync ACK");
+        softly.assertThat(servers.rows(REPLICA_A)).containsExactly(1L);
+        replicaA.setSemiSyncSource(false);
+        await("the row", () -> servers.rows(REPLICA_A).contains(2L));
     }
 
     /** Makes replica A the only semi-sync replica. */
     private void enableSemiSync(Duration timeout) throws ServerException {
         primary.configureSemiSync(new SemiSyncSettings(timeout, 1, true, true));
         primary.setSemiSyncSource(true);
-        a.setSemiSyncReplica(true);
-        a.stopReplication("", IO);
-        a.startReplication("", IO);
+        replicaA.setSemiSyncReplica(true);
+        replicaA.stopReplication("", IO);
+        replicaA.startReplication("", IO);
         await("a semi-sync replica", () -> primary.probe().semiSync().sourceClients() == 1);
     }
 
-    private Supplier<Write.State> waitingCommit(long row) throws ServerException {
+    private Supplier<Write.State> startWaitingCommit(long row) throws ServerException {
         enableSemiSync(Duration.ofHours(1));
-        a.stopReplication("", IO);
-        Supplier<Write.State> write = rig.insert(P, row);
+        replicaA.stopReplication("", IO);
+        Supplier<Write.State> write = servers.insert(PRIMARY_INDEX, row);
         await("a waiting commit", () -> primary.probe().semiSync().waitingCommits() == 1);
         return write;
     }
@@ -767,17 +782,17 @@ abstract class ServerContract {
     }
 
     private boolean isMariaDb() {
-        return rig.flavor() == Flavor.MARIADB;
+        return servers.flavor() == Flavor.MARIADB;
     }
 
     private ServerGateway connect(int server) {
-        ServerGateway gateway = gateways.forOperations(rig.key(server));
-        opened.add(gateway);
+        ServerGateway gateway = gateways.forOperations(servers.key(server));
+        openGateways.add(gateway);
         return gateway;
     }
 
     private void commit(int server, long row) throws ServerException {
-        assertThat(outcome(rig.insert(server, row))).isEqualTo(ACKNOWLEDGED);
+        assertThat(outcome(servers.insert(server, row))).isEqualTo(ACKNOWLEDGED);
     }
 
     private Write.State outcome(Supplier<Write.State> write) throws ServerException {
@@ -787,12 +802,12 @@ abstract class ServerContract {
 
     /** Leaves replica A with a stopped SQL thread, a running I/O thread and this row in its relay log. */
     private void leaveRowInRelayLog(long row) throws ServerException {
-        a.stopReplication("", SQL);
-        commit(P, row);
-        awaitReceived(a, primary);
+        replicaA.stopReplication("", SQL);
+        commit(PRIMARY_INDEX, row);
+        awaitReceived(replicaA, primary);
     }
 
-    private void delay(ServerGateway replica) throws ServerException {
+    private void setOneHourDelay(ServerGateway replica) throws ServerException {
         replica.stopReplication("", BOTH);
         replica.channelSettings().setDelay("", Duration.ofHours(1));
         replica.startReplication("", BOTH);
@@ -814,7 +829,7 @@ abstract class ServerContract {
 
     private SourceChange byGtid(int source) {
         return new SourceChange(
-                rig.key(source),
+                servers.key(source),
                 isMariaDb() ? SourceChange.Positioning.MARIADB_GTID : SourceChange.Positioning.ORACLE_GTID,
                 Optional.empty());
     }
@@ -828,7 +843,7 @@ abstract class ServerContract {
     }
 
     private void awaitApplied(ServerGateway replica, ServerGateway source) throws ServerException {
-        boolean isApplied = replica.awaitExecuted(executed(source), LONG);
+        boolean isApplied = replica.awaitExecuted(executed(source), LONG_TIMEOUT);
         assertThat(isApplied).as("caught up: %s", channel(replica)).isTrue();
     }
 
@@ -854,22 +869,24 @@ abstract class ServerContract {
         softly.assertThat(channel(replica).sqlThread()).isEqualTo(ThreadState.RUNNING);
     }
 
-    private void await(String what, Condition condition) throws ServerException {
-        var deadline = rig.tasks().deadline(LONG);
+    private void await(String description, Condition condition) throws ServerException {
+        var deadline = servers.tasks().deadline(LONG_TIMEOUT);
         while (!condition.holds()) {
-            assertThat(deadline.isOver()).as("timed out waiting for " + what).isFalse();
-            rig.tasks().sleep(Duration.ofMillis(5));
+            assertThat(deadline.isOver())
+                    .as("timed out waiting for " + description)
+                    .isFalse();
+            servers.tasks().sleep(Duration.ofMillis(5));
         }
     }
 
     private Duration timeOf(Runnable action) {
-        long start = rig.tasks().nanoTime();
+        long start = servers.tasks().nanoTime();
         action.run();
-        return Duration.ofNanos(rig.tasks().nanoTime() - start);
+        return Duration.ofNanos(servers.tasks().nanoTime() - start);
     }
 
     /** The server's error number; zero if the call succeeds. */
-    private static int errorOf(Execution.Effect call) {
+    private static int errorOf(StatementExecution.Effect call) {
         try {
             call.apply();
             return 0;
@@ -879,7 +896,7 @@ abstract class ServerContract {
         }
     }
 
-    private static Optional<ProbeFailure.Kind> failureOf(Execution.Effect call) {
+    private static Optional<ProbeFailure.Kind> failureOf(StatementExecution.Effect call) {
         try {
             call.apply();
             return Optional.empty();

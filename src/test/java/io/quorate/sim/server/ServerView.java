@@ -47,12 +47,12 @@ final class ServerView {
         Binlog.File file = server.storage.binlog.current();
         return (server.commits.isReadOnly && server.channel.exists())
                 ? Optional.empty()
-                : Optional.of(new BinlogStart(file.name(), file.previous().toSet()));
+                : Optional.of(new BinlogStart(file.name(), file.previousGtids().toSet()));
     }
 
     Instance instance(Optional<BinlogStart> logStart) {
         CacheKey key = new CacheKey(
-                server.network.agenda.version(),
+                server.network.eventQueue.version(),
                 TimeUnit.NANOSECONDS.toSeconds(server.now() - server.startedAt),
                 server.channel.applier.lag(),
                 logStart);
@@ -65,7 +65,7 @@ final class ServerView {
 
     private Instance build(CacheKey key) {
         SortedSet<InstanceKey> replicas = new TreeSet<>();
-        server.commits.dumps.forEach(dump -> replicas.add(dump.replica.key()));
+        server.commits.binlogDumpThreads.forEach(binlogDumpThread -> replicas.add(binlogDumpThread.replica.key()));
         boolean hasNeverConnected = server.channel.exists() && !server.channel.receiver.hasConnected;
         return new Instance(
                 server.key(),
@@ -114,7 +114,12 @@ final class ServerView {
         Binlog binlog = server.storage.binlog;
         return server.isMariaDb()
                 ? new GtidState(
-                        "", executed, Optional.empty(), Optional.empty(), logStart, Optional.of(binlog.logged.toSet()))
+                        "",
+                        executed,
+                        Optional.empty(),
+                        Optional.empty(),
+                        logStart,
+                        Optional.of(binlog.loggedGtids.toSet()))
                 : new GtidState(
                         "ON",
                         executed,
@@ -139,8 +144,8 @@ final class ServerView {
                 channel.applier.isRunning() ? ThreadState.RUNNING : ThreadState.STOPPED,
                 channel.receiver.error,
                 channel.applier.error,
-                channel.read,
-                channel.executed,
+                channel.readCoordinates,
+                channel.executedCoordinates,
                 channel.relayCoordinates(),
                 channel.retrievedGtids(),
                 channel.positioning,
@@ -199,23 +204,23 @@ final class ServerView {
                             "innodb_flush_log_at_trx_commit",
                             server.isDurable ? "1" : "0",
                             "relay_log_recovery",
-                            flag(server.hasRelayLogRecovery),
+                            formatBoolean(server.hasRelayLogRecovery),
                             "sync_relay_log",
                             "10000",
                             "transaction_read_only",
-                            flag(false),
+                            formatBoolean(false),
                             "replica_skip_errors",
                             "OFF",
                             "replica_exec_mode",
                             "STRICT",
                             server.isMariaDb() ? "gtid_strict_mode" : "offline_mode",
-                            flag(server.isMariaDb() ? server.isGtidStrict : server.commits.isOffline)),
+                            formatBoolean(server.isMariaDb() ? server.isGtidStrict : server.commits.isOffline)),
                     Map.of());
         }
         return settings;
     }
 
-    private String flag(boolean isOn) {
+    private String formatBoolean(boolean isOn) {
         if (server.isMariaDb()) {
             return isOn ? "ON" : "OFF";
         }

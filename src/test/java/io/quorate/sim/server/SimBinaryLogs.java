@@ -41,7 +41,7 @@ record SimBinaryLogs(Connection connection) implements BinaryLogs {
                 .binlog
                 .file(file)
                 .orElseThrow(() -> server.error(1220, "Could not find target log"))
-                .previous()
+                .previousGtids()
                 .toSet()));
     }
 
@@ -63,8 +63,9 @@ record SimBinaryLogs(Connection connection) implements BinaryLogs {
 
     @Override
     public List<String> dumpThreadHosts() throws ServerException {
-        return connection.read(server ->
-                server.commits.dumps.stream().map(dump -> dump.replica.name()).toList());
+        return connection.read(server -> server.commits.binlogDumpThreads.stream()
+                .map(binlogDumpThread -> binlogDumpThread.replica.name())
+                .toList());
     }
 
     @Override
@@ -75,13 +76,16 @@ record SimBinaryLogs(Connection connection) implements BinaryLogs {
     /** Commits a transaction without rows, which waits for semi-sync like any other. */
     @Override
     public void writePseudoGtid(String statement) throws ServerException {
-        connection.run(() -> connection.executeSlowly(Statement.Kind.CHANGE_HISTORY, statement, (server, execution) -> {
-            if (server.commits.isReadOnly) {
-                execution.fail(server.error(1290, "it is read-only"));
-            } else {
-                server.commits.commit(
-                        new Transaction(server.storage.nextId(), null, server.now()), false, execution::succeed);
-            }
-        }));
+        connection.run(() ->
+                connection.executeBlocking(Statement.Kind.CHANGE_HISTORY, statement, (server, execution) -> {
+                    if (server.commits.isReadOnly) {
+                        execution.fail(server.error(1290, "it is read-only"));
+                    } else {
+                        server.commits.commit(
+                                new Transaction(server.storage.nextId(), null, server.now()),
+                                false,
+                                execution::succeed);
+                    }
+                }));
     }
 }

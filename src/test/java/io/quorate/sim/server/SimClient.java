@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
 /** An application that inserts rows. Its methods do not block. */
 public final class SimClient {
 
-    private static final long TIMEOUT = Duration.ofSeconds(5).toNanos();
+    private static final long WRITE_TIMEOUT_NANOS = Duration.ofSeconds(5).toNanos();
 
     private final SimNetwork network;
     private final String name;
     private @Nullable SimServer server;
     private boolean isPinned;
-    private @Nullable Write last;
+    private @Nullable Write lastWrite;
     private long lastSentAt;
     /** Increased to cancel the background writes. */
     private int generation;
@@ -34,60 +34,60 @@ public final class SimClient {
     }
 
     private Write send(SimServer target, @Nullable Long row) {
-        network.agenda.advance();
+        network.eventQueue.advance();
         Write write = network.newWrite(target, name, row);
         target.receive(write);
-        network.agenda.changed();
+        network.eventQueue.markChanged();
         return write;
     }
 
     /** Writes in the background, one row at a time, and gives up on a write after five seconds. */
     public void writeEvery(Duration interval) {
-        network.agenda.change(() -> scheduleWrite(interval.toNanos(), ++generation));
+        network.eventQueue.change(() -> scheduleWrite(interval.toNanos(), ++generation));
     }
 
     public void stop() {
-        network.agenda.change(() -> generation++);
+        network.eventQueue.change(() -> generation++);
     }
 
     /** Sends all background writes to this server. */
-    public void useServer(SimServer only) {
-        network.agenda.advance();
-        server = only;
+    public void useServer(SimServer target) {
+        network.eventQueue.advance();
+        server = target;
         isPinned = true;
     }
 
     /** The default: keeps its server until a write fails, then picks any writable server that it can reach. */
     public void useAnyWritable() {
-        network.agenda.advance();
+        network.eventQueue.advance();
         isPinned = false;
     }
 
-    private void scheduleWrite(long interval, int expected) {
-        network.agenda.after(interval, () -> {
-            if (generation == expected) {
+    private void scheduleWrite(long interval, int expectedGeneration) {
+        network.eventQueue.after(interval, () -> {
+            if (generation == expectedGeneration) {
                 writeNext();
-                scheduleWrite(interval, expected);
+                scheduleWrite(interval, expectedGeneration);
             }
         });
     }
 
     private void writeNext() {
-        if (last != null && last.state() == Write.State.PENDING) {
-            if (network.agenda.now() - lastSentAt < TIMEOUT) {
+        if (lastWrite != null && lastWrite.state() == Write.State.PENDING) {
+            if (network.eventQueue.now() - lastSentAt < WRITE_TIMEOUT_NANOS) {
                 return;
             }
-            last.end(Write.State.UNKNOWN);
+            lastWrite.end(Write.State.UNKNOWN);
         }
-        if (!isPinned && (server == null || (last != null && !last.isAcknowledged()))) {
+        if (!isPinned && (server == null || (lastWrite != null && !lastWrite.isAcknowledged()))) {
             List<SimServer> writable = network.servers().stream()
                     .filter(other -> other.isUp() && other.isWritable() && !network.isCut(name, other.name()))
                     .toList();
             server = writable.isEmpty() ? null : writable.get(network.random.nextInt(writable.size()));
         }
         if (server != null) {
-            lastSentAt = network.agenda.now();
-            last = write(server);
+            lastSentAt = network.eventQueue.now();
+            lastWrite = write(server);
         }
     }
 }

@@ -34,11 +34,11 @@ public final class SimGateway implements ServerGateway {
     private static final Duration TRIAL_CONNECT_TIMEOUT = Duration.ofSeconds(TRIAL_CONNECT_TIMEOUT_SECONDS);
 
     private final Connection connection;
-    private final Reconnects reconnects;
+    private final ReconnectCalls reconnectCalls;
 
     SimGateway(Connection connection) {
         this.connection = connection;
-        this.reconnects = new Reconnects(connection);
+        this.reconnectCalls = new ReconnectCalls(connection);
     }
 
     /** Like {@link #probe}, but returns at once. */
@@ -77,9 +77,9 @@ public final class SimGateway implements ServerGateway {
     }
 
     private Instance probe(SimServer server) {
-        Reconnects.Lowered leftover = connection.gateways.unrestored.remove(key());
-        if (leftover != null) {
-            leftover.undoOn(server);
+        ReconnectCalls.LoweredTimeout unrestoredTimeout = connection.gateways.unrestoredTimeouts.remove(key());
+        if (unrestoredTimeout != null) {
+            unrestoredTimeout.undoOn(server);
         }
         return server.view.instance(connection.binlogStart(server));
     }
@@ -106,25 +106,25 @@ public final class SimGateway implements ServerGateway {
     @Override
     public void stopReplication(String channel, ReplicationThreads threads) throws ServerException {
         connection.requireDefault(channel);
-        connection.run(() -> reconnects.stop(threads));
+        connection.run(() -> reconnectCalls.stop(threads));
     }
 
     @Override
     public void startReplication(String channel, ReplicationThreads threads) throws ServerException {
         connection.requireDefault(channel);
-        connection.run(() -> reconnects.start(threads));
+        connection.run(() -> reconnectCalls.start(threads));
     }
 
     @Override
     public void startReplicationWithShortTimeout(String channel) throws ServerException {
         connection.requireDefault(channel);
-        connection.run(reconnects::startWithShortTimeout);
+        connection.run(reconnectCalls::startWithShortTimeout);
     }
 
     @Override
     public boolean reconnectReplication(String channel, Duration timeout) throws ServerException {
         connection.requireDefault(channel);
-        return connection.call(connection.callTimeout, () -> reconnects.reconnect(timeout));
+        return connection.call(connection.callTimeout, () -> reconnectCalls.reconnect(timeout));
     }
 
     /** Every simulated channel has a stored account. */
@@ -136,14 +136,14 @@ public final class SimGateway implements ServerGateway {
 
     @Override
     public void restoreNetTimeout() throws ServerException {
-        if (reconnects.isLowered()) {
-            connection.run(reconnects::restore);
+        if (reconnectCalls.isLowered()) {
+            connection.run(reconnectCalls::restore);
         }
     }
 
     @Override
     public void restoreNetTimeout(long lowered, long original) throws ServerException {
-        connection.run(() -> reconnects.undo(new Reconnects.Lowered(original, lowered)));
+        connection.run(() -> reconnectCalls.undo(new ReconnectCalls.LoweredTimeout(original, lowered)));
     }
 
     /** The temporary channel is not modelled, only the lowered timeout and the outcome. */
@@ -155,17 +155,17 @@ public final class SimGateway implements ServerGateway {
         SimServer target = network.find(source).orElse(null);
         return connection.call(
                 connection.callTimeout,
-                () -> reconnects.trial(() -> {
+                () -> reconnectCalls.runTrialLogin(() -> {
                     if (target == null) {
                         return connection.query(
                                 server -> Optional.of("error 2005: Unknown server host " + source.host()));
                     }
-                    boolean answers = connection.await(
+                    boolean isResponding = connection.await(
                             TRIAL_CONNECT_TIMEOUT,
                             server -> target.hasPower()
                                     && !target.isHung()
                                     && !network.isCut(server.name(), target.name()));
-                    if (!answers || !target.isUp()) {
+                    if (!isResponding || !target.isUp()) {
                         return Optional.of("error 2003: Can't connect to server on " + source);
                     }
                     return target.isOffline()
@@ -191,13 +191,13 @@ public final class SimGateway implements ServerGateway {
     public boolean awaitRelayLogsApplied(String channel, Duration timeout) throws ServerException {
         connection.requireDefault(channel);
         return connection.call(timeout.plus(GRACE), () -> {
-            connection.await(timeout, server -> isDrained(server) || !server.channel.applier.isRunning());
-            return connection.query(SimGateway::isDrained);
+            connection.await(timeout, server -> isRelayLogApplied(server) || !server.channel.applier.isRunning());
+            return connection.query(SimGateway::isRelayLogApplied);
         });
     }
 
     /** Judges by what the server reports, as the JDBC gateway does, and not by the relay log itself. */
-    private static boolean isDrained(SimServer server) {
+    private static boolean isRelayLogApplied(SimServer server) {
         Channel channel = server.channel;
         if (!channel.exists()) {
             return true;
@@ -246,7 +246,7 @@ public final class SimGateway implements ServerGateway {
             return;
         }
         connection.call(Collections.max(List.of(lockWaitTimeout.plus(GRACE), connection.callTimeout)), () -> {
-            connection.executeSlowly(
+            connection.executeBlocking(
                     Statement.Kind.SET_READ_ONLY,
                     withSuper ? "SET GLOBAL super_read_only = 1" : "SET GLOBAL read_only = 1",
                     (server, execution) -> server.commits.setReadOnly(withSuper, lockWaitTimeout, execution));
@@ -302,7 +302,7 @@ public final class SimGateway implements ServerGateway {
 
     @Override
     public TransactionHistory history() {
-        return new SimHistory(connection, reconnects);
+        return new SimHistory(connection, reconnectCalls);
     }
 
     @Override

@@ -19,9 +19,9 @@ public final class SimGateways implements ServerGateways {
     final SimNetwork network;
     final String node;
     final Tasks tasks;
-    final Set<Connection> inUse = new LinkedHashSet<>();
+    final Set<Connection> openConnections = new LinkedHashSet<>();
     /** Lowered values of {@code replica_net_timeout} that this node failed to restore. The next probe restores them. */
-    final Map<InstanceKey, Reconnects.Lowered> unrestored = new HashMap<>();
+    final Map<InstanceKey, ReconnectCalls.LoweredTimeout> unrestoredTimeouts = new HashMap<>();
 
     SimGateways(SimNetwork network, String node, Tasks tasks) {
         this.network = network;
@@ -46,6 +46,6 @@ public final class SimGateways implements ServerGateways {
 
     /** Closes all of the node's connections and cancels their calls. */
     public void closeAll() {
-        List.copyOf(inUse).forEach(Connection::close);
+        List.copyOf(openConnections).forEach(Connection::close);
     }
 }

@@ -16,7 +16,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The GTID state of a simulated server. */
-record SimHistory(Connection connection, Reconnects threads) implements TransactionHistory {
+record SimHistory(Connection connection, ReconnectCalls reconnectCalls) implements TransactionHistory {
 
     private static final int MAX_PURGED = 1_000_000;
 
@@ -42,9 +42,9 @@ record SimHistory(Connection connection, Reconnects threads) implements Transact
     @Override
     public void injectEmpty(Gtid gtid) throws ServerException {
         TransactionId id = TransactionId.of(gtid);
-        connection.run(() -> connection.executeSlowly(
+        connection.run(() -> connection.executeBlocking(
                 Statement.Kind.CHANGE_HISTORY, "commit an empty " + gtid, (server, execution) -> {
-                    if (server.storage.binlog.logged.contains(id)) {
+                    if (server.storage.binlog.loggedGtids.contains(id)) {
                         execution.succeed();
                     } else {
                         server.commits.commit(new Transaction(id, null, server.now()), false, execution::succeed);
@@ -67,7 +67,7 @@ record SimHistory(Connection connection, Reconnects threads) implements Transact
     @Override
     public void reset() throws ServerException {
         connection.change(Statement.Kind.CHANGE_HISTORY, "RESET MASTER", server -> {
-            if (!server.commits.dumps.isEmpty() || server.commits.waitingCount() > 0) {
+            if (!server.commits.binlogDumpThreads.isEmpty() || server.commits.waitingCount() > 0) {
                 throw connection.unmodelled("RESET MASTER with connected replicas or waiting commits");
             }
             server.storage.resetBinlog();
@@ -88,15 +88,17 @@ record SimHistory(Connection connection, Reconnects threads) implements Transact
 
     @Override
     public void mergeBinlogPosition() throws ServerException {
-        connection.run(() -> changeSlavePos(SimHistory::merged));
+        connection.run(() -> changeSlavePos(SimHistory::mergedPosition));
     }
 
-    private static @Nullable TransactionId merged(SimServer server) {
+    private static @Nullable TransactionId mergedPosition(SimServer server) {
         TransactionId replicated = server.storage.slavePos();
-        return (isLogBehind(server) || server.storage.binlogPos() == null) ? replicated : server.storage.binlogPos();
+        return (isBinlogBehindSlavePos(server) || server.storage.binlogPos() == null)
+                ? replicated
+                : server.storage.binlogPos();
     }
 
-    private static boolean isLogBehind(SimServer server) {
+    private static boolean isBinlogBehindSlavePos(SimServer server) {
         TransactionId replicated = server.storage.slavePos();
         TransactionId logged = server.storage.binlogPos();
         return replicated != null && (logged == null || logged.sequence() < replicated.sequence());
@@ -115,14 +117,14 @@ record SimHistory(Connection connection, Reconnects threads) implements Transact
 
     @Override
     public void setReplicaPosition(MariaDbGtidSet position) throws ServerException {
-        TransactionId wanted = position.last(0).map(TransactionId::of).orElse(null);
-        connection.run(() -> changeSlavePos(server -> wanted == null ? server.storage.slavePos() : wanted));
+        TransactionId newPosition = position.last(0).map(TransactionId::of).orElse(null);
+        connection.run(() -> changeSlavePos(server -> newPosition == null ? server.storage.slavePos() : newPosition));
     }
 
     @Override
     public void continueNumbering() throws ServerException {
         connection.run(() -> {
-            if (connection.query(server -> server.isMariaDb() && isLogBehind(server))) {
+            if (connection.query(server -> server.isMariaDb() && isBinlogBehindSlavePos(server))) {
                 writeSlavePos(server -> server.storage.slavePos());
             }
         });
@@ -138,34 +140,34 @@ record SimHistory(Connection connection, Reconnects threads) implements Transact
     private void writeSlavePos(Position position) throws ServerException {
         Optional<ReplicationThreads> running = connection.query(SimHistory::runningThreads);
         if (running.isPresent()) {
-            threads.stop(ReplicationThreads.BOTH);
+            reconnectCalls.stop(ReplicationThreads.BOTH);
         }
-        Execution assignment = new Execution();
+        StatementExecution assignment = new StatementExecution();
         assignment.complete(() ->
                 connection.executeOnChannel(Statement.Kind.CHANGE_HISTORY, "SET GLOBAL gtid_slave_pos", server -> {
                     server.channel.requireStopped();
-                    TransactionId wanted = position.of(server);
+                    TransactionId newPosition = position.of(server);
                     TransactionId logged = server.storage.binlogPos();
-                    boolean isOwnLater = logged != null
+                    boolean hasLaterLocalTransaction = logged != null
                             && logged.serverId() == server.serverId
-                            && (wanted == null || wanted.sequence() < logged.sequence());
-                    if (server.isGtidStrict && isOwnLater) {
+                            && (newPosition == null || newPosition.sequence() < logged.sequence());
+                    if (server.isGtidStrict && hasLaterLocalTransaction) {
                         throw server.error(
                                 1947, "Specified GTID conflicts with the binary log which contains a more recent GTID");
                     }
-                    server.storage.setSlavePos(wanted);
+                    server.storage.setSlavePos(newPosition);
                 }));
         if (running.isPresent() && connection.isOpen()) {
-            threads.start(running.get());
+            reconnectCalls.start(running.get());
         }
         assignment.throwIfFailed();
     }
 
     private static Optional<ReplicationThreads> runningThreads(SimServer server) {
-        boolean receives = !server.channel.receiver.isStopped();
+        boolean isIoThreadRunning = !server.channel.receiver.isStopped();
         if (server.channel.applier.isRunning()) {
-            return Optional.of(receives ? ReplicationThreads.BOTH : ReplicationThreads.SQL);
+            return Optional.of(isIoThreadRunning ? ReplicationThreads.BOTH : ReplicationThreads.SQL);
         }
-        return receives ? Optional.of(ReplicationThreads.IO) : Optional.empty();
+        return isIoThreadRunning ? Optional.of(ReplicationThreads.IO) : Optional.empty();
     }
 }

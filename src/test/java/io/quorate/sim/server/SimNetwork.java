@@ -20,7 +20,7 @@ public final class SimNetwork {
 
     private record Link(String from, String to) {}
 
-    final Agenda agenda;
+    final ModelEventQueue eventQueue;
     final RandomGenerator random;
     private final long seed;
     private final long startedAt;
@@ -30,21 +30,21 @@ public final class SimNetwork {
     private final List<String> unmodelledCalls = new ArrayList<>();
     private long minLatency = 100_000;
     private long maxLatency = 500_000;
-    private StatementListener listener = statement -> Fate.EXECUTE;
+    private StatementListener listener = statement -> StatementOutcome.EXECUTE;
     private Consumer<Statement> lateListener = statement -> {};
     private @Nullable Consumer<String> trace;
 
     /** @param tasks provides the time and timers; the timers' tasks never block */
     public SimNetwork(Tasks tasks, long seed) {
-        this.agenda = new Agenda(tasks);
+        this.eventQueue = new ModelEventQueue(tasks);
         this.random = new SplittableRandom(seed);
         this.seed = seed;
-        this.startedAt = agenda.now();
+        this.startedAt = eventQueue.now();
     }
 
     /** Adds an empty, writable server on port 3306 that has been running for an hour. */
     public SimServer addServer(String host, Flavor flavor) {
-        agenda.advance();
+        eventQueue.advance();
         InstanceKey key = new InstanceKey(host, InstanceKey.DEFAULT_PORT);
         if (servers.containsKey(key)) {
             throw new IllegalArgumentException(key + " already exists");
@@ -78,7 +78,7 @@ public final class SimNetwork {
 
     /** Every write that a client or an administrator has attempted, in order. */
     public List<Write> writes() {
-        agenda.advance();
+        eventQueue.advance();
         return List.copyOf(writes);
     }
 
@@ -115,7 +115,7 @@ public final class SimNetwork {
 
     /** Applies a change that may break or restore replication connections. */
     void changeReachability(Runnable change) {
-        agenda.change(() -> {
+        eventQueue.change(() -> {
             change.run();
             servers.values().forEach(server -> server.channel.receiver.checkConnection());
         });
@@ -123,14 +123,14 @@ public final class SimNetwork {
 
     /** Sets the range of the one-way latency of all links. */
     public void setLatency(Duration min, Duration max) {
-        agenda.advance();
+        eventQueue.advance();
         minLatency = min.toNanos();
         maxLatency = max.toNanos();
     }
 
     /** Depends on the seed, the time and the link, but not on the order of simultaneous calls. */
     long latency(int link) {
-        return new SplittableRandom(seed + 1_000_003 * agenda.now() + link).nextLong(minLatency, maxLatency + 1);
+        return new SplittableRandom(seed + 1_000_003 * eventQueue.now() + link).nextLong(minLatency, maxLatency + 1);
     }
 
     public void onStatement(StatementListener newListener) {
@@ -142,11 +142,11 @@ public final class SimNetwork {
         lateListener = newListener;
     }
 
-    void executesLate(Statement statement) {
+    void reportLateStatement(Statement statement) {
         lateListener.accept(statement);
     }
 
-    Fate fateOf(Statement statement) {
+    StatementOutcome outcomeOf(Statement statement) {
         return listener.before(statement);
     }
 
@@ -157,7 +157,7 @@ public final class SimNetwork {
 
     void trace(SimServer server, String event) {
         if (trace != null) {
-            trace.accept((agenda.now() - startedAt) / 1_000_000 + " ms " + server.name() + ": " + event);
+            trace.accept((eventQueue.now() - startedAt) / 1_000_000 + " ms " + server.name() + ": " + event);
         }
     }
 

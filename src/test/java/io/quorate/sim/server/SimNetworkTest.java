@@ -41,7 +41,7 @@ class SimNetworkTest {
 
     @ParameterizedTest
     @EnumSource
-    void aCutReplicaReportsRunningUntilItsNetTimeoutAndCatchesUpAfterItsRetry(Flavor flavor) {
+    void aPartitionedReplicaReportsRunningUntilItsNetTimeoutAndCatchesUpOnRetry(Flavor flavor) {
         SimServer primary = network.addServer("db1", flavor);
         SimServer replica = addReplica("db2", primary);
         network.cut("db1", "db2");
@@ -81,15 +81,15 @@ class SimNetworkTest {
     }
 
     @Test
-    void aCutAffectsOnlyItsOwnLink() throws ServerException {
+    void cuttingOneLinkLeavesTheOtherLinksWorking() throws ServerException {
         SimServer server = network.addServer("db1", Flavor.MYSQL);
         SimGateway gateway = gateways.forProbing(server.key());
         gateway.probe();
 
         network.cut("node", "db1");
 
-        assertThat(gateway.probeNow().took()).as("the read timeout").hasSeconds(10);
-        assertThat(gateway.probeNow().took()).as("the connect timeout").hasSeconds(2);
+        assertThat(gateway.probeNow().elapsed()).as("the read timeout").hasSeconds(10);
+        assertThat(gateway.probeNow().elapsed()).as("the connect timeout").hasSeconds(2);
         assertThat(failureOf(gateway::probe)).isEqualTo(ProbeFailure.Kind.TIMEOUT);
         assertThat(network.gateways("other", world).forProbing(server.key()).probe())
                 .isEqualTo(server.instance());
@@ -99,10 +99,10 @@ class SimNetworkTest {
     }
 
     @Test
-    void aMySqlPrimaryThatLostItsTailReusesGtidsAndSilentlyDivergesFromItsReplica() {
+    void aMySqlPrimaryReusesGtidsAndDivergesIfItLostItsLastTransactions() {
         SimServer primary = network.addServer("db1", Flavor.MYSQL);
         SimServer replica = addReplica("db2", primary);
-        Write lost = client.write(primary);
+        Write lostWrite = client.write(primary);
         world.sleep(SECOND);
 
         primary.powerOff();
@@ -110,18 +110,18 @@ class SimNetworkTest {
                 .isEqualTo(ProbeFailure.Kind.TIMEOUT);
         primary.loseBinlogTail(1);
         primary.start(true);
-        Write reusing = client.write(primary);
+        Write writeWithReusedGtid = client.write(primary);
         world.sleep(SECOND);
         assertThat(primary.instance().replicas())
                 .as("the replica has not noticed yet")
                 .isEmpty();
         world.sleep(Duration.ofSeconds(60));
 
-        assertThat(reusing.gtid()).isEqualTo(lost.gtid());
+        assertThat(writeWithReusedGtid.gtid()).isEqualTo(lostWrite.gtid());
         assertThat(replica.isReplicating()).isTrue();
         assertThat(replica.executed()).isEqualTo(primary.executed());
-        assertThat(primary.rows()).containsOnlyKeys(reusing.row());
-        assertThat(replica.rows()).containsOnlyKeys(lost.row());
+        assertThat(primary.rows()).containsOnlyKeys(writeWithReusedGtid.row());
+        assertThat(replica.rows()).containsOnlyKeys(lostWrite.row());
         assertThat(primary.instance().gtid().logStart().orElseThrow().previous().isEmpty())
                 .isTrue();
     }
@@ -148,23 +148,27 @@ class SimNetworkTest {
 
     @ParameterizedTest
     @EnumSource
-    void theListenerSeesAStatementBeforeItsEffectAndDecidesItsFate(Fate fate) {
+    void theListenerRunsBeforeAStatementAndDecidesItsOutcome(StatementOutcome outcome) {
         SimServer server = network.addServer("db1", Flavor.MYSQL);
         List<String> seen = new ArrayList<>();
         network.onStatement(statement -> {
             seen.add(statement.node() + " " + statement.kind() + " "
                     + statement.server().isReadOnly());
-            return fate;
+            return outcome;
         });
-        Execution call = new Execution();
+        StatementExecution call = new StatementExecution();
 
         call.complete(() -> gateways.withTimeout(server.key(), SECOND).setReadOnly(true, true));
 
         assertThat(seen).containsExactly("node SET_READ_ONLY false");
-        assertThat(server.isReadOnly()).isEqualTo(fate == Fate.EXECUTE || fate == Fate.LOSE_REPLY);
-        if (fate != Fate.EXECUTE) {
+        assertThat(server.isReadOnly())
+                .isEqualTo(outcome == StatementOutcome.EXECUTE || outcome == StatementOutcome.LOSE_REPLY);
+        if (outcome != StatementOutcome.EXECUTE) {
             assertThat(failureOf(call::throwIfFailed))
-                    .isEqualTo(fate == Fate.FAIL ? ProbeFailure.Kind.SERVER_ERROR : ProbeFailure.Kind.TIMEOUT);
+                    .isEqualTo(
+                            outcome == StatementOutcome.FAIL
+                                    ? ProbeFailure.Kind.SERVER_ERROR
+                                    : ProbeFailure.Kind.TIMEOUT);
         }
     }
 
@@ -175,10 +179,10 @@ class SimNetworkTest {
             if (statement.kind() == Statement.Kind.STOP_REPLICATION) {
                 node.crash();
             }
-            return Fate.EXECUTE;
+            return StatementOutcome.EXECUTE;
         });
 
-        node.execute(() -> new Execution()
+        node.execute(() -> new StatementExecution()
                 .complete(() -> gateways.forOperations(replica.key()).reconnectReplication("", SECOND)));
         world.sleep(Duration.ofMinutes(1));
 
@@ -238,7 +242,7 @@ class SimNetworkTest {
         }
     }
 
-    private static List<String> runWithFaults(Flavor flavor, long seed, boolean isWatched) {
+    private static List<String> runWithFaults(Flavor flavor, long seed, boolean readsBetweenFaults) {
         try (EventLoop loop = new EventLoop(seed)) {
             SimNetwork network = new SimNetwork(loop.world(), seed);
             List<String> trace = new ArrayList<>();
@@ -259,7 +263,7 @@ class SimNetworkTest {
             for (int step = 0; step < 60; step++) {
                 injectFault(network, random);
                 loop.world().sleep(Duration.ofMillis(random.nextInt(500)));
-                if (isWatched) {
+                if (readsBetweenFaults) {
                     network.servers().forEach(SimServer::instance);
                 }
                 loop.world().sleep(Duration.ofMillis(random.nextInt(500)));
@@ -314,7 +318,7 @@ class SimNetworkTest {
         return replica.instance().channel().orElseThrow();
     }
 
-    private static ProbeFailure.Kind failureOf(Execution.Effect call) {
+    private static ProbeFailure.Kind failureOf(StatementExecution.Effect call) {
         return catchThrowableOfType(ServerException.class, call::apply)
                 .failure()
                 .kind();

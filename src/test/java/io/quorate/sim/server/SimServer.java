@@ -49,7 +49,7 @@ public final class SimServer {
     final Channel channel;
     final ServerView view;
     /** The connections that have a disconnect listener. */
-    final Set<Connection> watchers = new LinkedHashSet<>();
+    final Set<Connection> disconnectWatchers = new LinkedHashSet<>();
 
     private final InstanceKey key;
     private final Flavor flavor;
@@ -57,9 +57,9 @@ public final class SimServer {
     /** Increased when the process ends. */
     private int incarnation;
     /** Actions that became due while the server hung. */
-    private final List<Runnable> deferred = new ArrayList<>();
+    private final List<Runnable> deferredActions = new ArrayList<>();
     /** Writes that arrived while the server hung. */
-    private final List<Write> unread = new ArrayList<>();
+    private final List<Write> unreadWrites = new ArrayList<>();
 
     long startedAt;
     /** {@code replica_net_timeout} in seconds. */
@@ -85,7 +85,7 @@ public final class SimServer {
         this.serverId = serverId;
         this.flavor = flavor;
         this.uuid = flavor == Flavor.MYSQL ? TransactionId.uuidOf(serverId).toString() : "";
-        this.startedAt = network.agenda.now() - Duration.ofHours(1).toNanos();
+        this.startedAt = network.eventQueue.now() - Duration.ofHours(1).toNanos();
         this.storage = new Storage(flavor, serverId);
         this.commits = new Commits(this, storage);
         this.channel = new Channel(this);
@@ -121,7 +121,7 @@ public final class SimServer {
     }
 
     public void stopReplication(ReplicationThreads threads) {
-        onChannel(() -> channel.stop(threads, new Execution()));
+        onChannel(() -> channel.stop(threads, new StatementExecution()));
     }
 
     public void startReplication(ReplicationThreads threads) {
@@ -133,8 +133,8 @@ public final class SimServer {
         onChannel(channel::reset);
     }
 
-    private void onChannel(Execution.Effect statement) {
-        operate(() -> channel.whenIdle(() -> {
+    private void onChannel(StatementExecution.Effect statement) {
+        runAsOperator(() -> channel.whenIdle(() -> {
             try {
                 statement.apply();
             } catch (ServerException e) {
@@ -145,20 +145,23 @@ public final class SimServer {
 
     /** On MySQL, also sets or clears {@code super_read_only}. */
     public void setReadOnly(boolean isOn) {
-        operate(isOn ? () -> commits.setReadOnly(true, Duration.ofDays(365), new Execution()) : commits::makeWritable);
+        runAsOperator(
+                isOn
+                        ? () -> commits.setReadOnly(true, Duration.ofDays(365), new StatementExecution())
+                        : commits::makeWritable);
     }
 
     /** Inserts a row as an administrator who bypasses {@code read_only}. */
     public Write commitErrant() {
-        network.agenda.advance();
+        network.eventQueue.advance();
         Write write = network.newWrite(this, null, null);
-        network.agenda.change(() -> receive(write));
+        network.eventQueue.change(() -> receive(write));
         return write;
     }
 
     /** Rotates the binary log, and deletes the older files that no connected replica is reading. */
     public void purgeBinaryLogs() {
-        operate(() -> {
+        runAsOperator(() -> {
             flushBinlog();
             purgeBinlogTo(storage.binlog.current());
         });
@@ -166,7 +169,7 @@ public final class SimServer {
 
     /** Waits for one acknowledgement, at {@code AFTER_SYNC}. */
     public void enableSemiSyncSource(Duration timeout) {
-        network.agenda.change(() -> {
+        network.eventQueue.change(() -> {
             startsAsSemiSyncSource = true;
             setSemiSyncTimeout(timeout);
             commits.setSemiSyncEnabled(true);
@@ -175,7 +178,7 @@ public final class SimServer {
 
     /** Does not enable semi-sync. The default is ten seconds. */
     public void setSemiSyncTimeout(Duration timeout) {
-        network.agenda.change(() -> {
+        network.eventQueue.change(() -> {
             configuredSemiSync = new SemiSyncSettings(timeout, 1, true, true);
             commits.semiSync = configuredSemiSync;
         });
@@ -183,7 +186,7 @@ public final class SimServer {
 
     /** Unlike {@code SET GLOBAL}, this also restarts a running I/O thread, so that the setting takes effect. */
     public void enableSemiSyncReplica() {
-        network.agenda.change(() -> {
+        network.eventQueue.change(() -> {
             startsAsSemiSyncReplica = true;
             channel.receiver.isSemiSyncEnabled = true;
         });
@@ -195,17 +198,17 @@ public final class SimServer {
 
     /** Applies from the next transaction on. */
     public void setApplyTime(Duration perTransaction) {
-        network.agenda.change(() -> channel.applier.applyTime = perTransaction);
+        network.eventQueue.change(() -> channel.applier.applyTime = perTransaction);
     }
 
     /** {@code SOURCE_DELAY}. */
     public void setSqlDelay(Duration delay) {
-        network.agenda.change(() -> channel.applier.delay = delay);
+        network.eventQueue.change(() -> channel.applier.delay = delay);
     }
 
     /** Sets {@code replica_net_timeout} for the next connection, and the heartbeat period to half of it. */
     public void setNetTimeout(Duration timeout) {
-        network.agenda.change(() -> {
+        network.eventQueue.change(() -> {
             configuredNetTimeout = timeout.toSeconds();
             netTimeout = configuredNetTimeout;
             channel.receiver.heartbeat = timeout.dividedBy(2);
@@ -214,20 +217,20 @@ public final class SimServer {
 
     /** {@code SOURCE_CONNECT_RETRY}. */
     public void setConnectRetry(Duration interval) {
-        network.agenda.change(() -> channel.receiver.connectRetry = interval);
+        network.eventQueue.change(() -> channel.receiver.connectRetry = interval);
     }
 
-    public void setPlace(ServerLocation newPlace) {
-        network.agenda.change(() -> serverLocation = newPlace);
+    public void setLocation(ServerLocation location) {
+        network.eventQueue.change(() -> serverLocation = location);
     }
 
     /** The result of {@code DetectPromotionRuleQuery}. */
     public void setPromotionRule(PromotionRule rule) {
-        network.agenda.change(() -> promotionRule = Optional.of(rule));
+        network.eventQueue.change(() -> promotionRule = Optional.of(rule));
     }
 
     public void setClusterAlias(String alias) {
-        network.agenda.change(() -> clusterAlias = alias);
+        network.eventQueue.change(() -> clusterAlias = alias);
     }
 
     /** False stands for {@code skip_replica_start}. */
@@ -237,21 +240,21 @@ public final class SimServer {
 
     /** Sets what probes report for {@code sync_binlog} and {@code innodb_flush_log_at_trx_commit}. */
     public void setDurable(boolean isOn) {
-        network.agenda.change(() -> isDurable = isOn);
+        network.eventQueue.change(() -> isDurable = isOn);
     }
 
     /** With {@code relay_log_recovery}, a restart deletes the relay log. */
     public void setRelayLogRecovery(boolean isOn) {
-        network.agenda.change(() -> hasRelayLogRecovery = isOn);
+        network.eventQueue.change(() -> hasRelayLogRecovery = isOn);
     }
 
     /** MariaDB's {@code gtid_strict_mode}; on by default. */
     public void setGtidStrictMode(boolean isOn) {
-        network.agenda.change(() -> isGtidStrict = isOn);
+        network.eventQueue.change(() -> isGtidStrict = isOn);
     }
 
-    private void operate(Runnable statement) {
-        network.agenda.change(() -> {
+    private void runAsOperator(Runnable statement) {
+        network.eventQueue.change(() -> {
             if (!isRunning()) {
                 throw new IllegalStateException(key + " is down");
             }
@@ -263,26 +266,26 @@ public final class SimServer {
 
     /** Ends the process. The host resets its connections and refuses new ones. */
     public void kill() {
-        end(Status.KILLED);
+        endProcess(Status.KILLED);
     }
 
     /** Ends the process and silences the host, so that connections time out. */
     public void powerOff() {
-        end(Status.POWERED_OFF);
+        endProcess(Status.POWERED_OFF);
     }
 
-    private void end(Status next) {
+    private void endProcess(Status next) {
         network.changeReachability(() -> {
             status = next;
             incarnation++;
-            deferred.clear();
-            unread.forEach(write -> write.end(Write.State.UNKNOWN));
-            unread.clear();
+            deferredActions.clear();
+            unreadWrites.forEach(write -> write.end(Write.State.UNKNOWN));
+            unreadWrites.clear();
             commits.crash();
             channel.crash();
         });
-        List<Connection> closed = List.copyOf(watchers);
-        watchers.clear();
+        List<Connection> closed = List.copyOf(disconnectWatchers);
+        disconnectWatchers.clear();
         if (hasPower()) {
             closed.forEach(Connection::closedByServer);
         }
@@ -298,8 +301,8 @@ public final class SimServer {
         network.changeReachability(() -> {
             if (isHung()) {
                 status = Status.RUNNING;
-                deferred.forEach(action -> after(0, action));
-                deferred.clear();
+                deferredActions.forEach(action -> after(0, action));
+                deferredActions.clear();
             }
         });
     }
@@ -367,7 +370,7 @@ public final class SimServer {
     }
 
     public boolean isReadOnly() {
-        network.agenda.advance();
+        network.eventQueue.advance();
         return commits.isReadOnly;
     }
 
@@ -381,25 +384,25 @@ public final class SimServer {
     }
 
     public boolean isSemiSyncActive() {
-        network.agenda.advance();
+        network.eventQueue.advance();
         return commits.isSemiSyncActive;
     }
 
     /** The number of commits that wait for a semi-sync acknowledgement. */
     public int waitingCommits() {
-        network.agenda.advance();
+        network.eventQueue.advance();
         return commits.waitingCount();
     }
 
     /** Whether {@code SET read_only} waits for commits. */
     public boolean isSetReadOnlyPending() {
-        network.agenda.advance();
+        network.eventQueue.advance();
         return commits.isReadOnlyPending();
     }
 
     /** The configured source, which may be detached; empty if the server is not a replica. */
     public Optional<InstanceKey> source() {
-        network.agenda.advance();
+        network.eventQueue.advance();
         return (channel.exists() && !channel.source().host().equals("_"))
                 ? Optional.of(channel.source())
                 : Optional.empty();
@@ -407,36 +410,36 @@ public final class SimServer {
 
     /** Whether the server reports both threads as running. */
     public boolean isReplicating() {
-        network.agenda.advance();
+        network.eventQueue.advance();
         return channel.receiver.state().isRunning() && channel.applier.isRunning();
     }
 
     /** Whether the SQL thread has failed and is not running. A change of the source clears only the error. */
     public boolean isApplierBroken() {
-        network.agenda.advance();
+        network.eventQueue.advance();
         return channel.applier.hasEverFailed && !channel.applier.isRunning();
     }
 
     /** Whether the source has ended the replication with error 1236, because it lacks the replica's position. */
     public boolean isRejectedBySource() {
-        network.agenda.advance();
+        network.eventQueue.advance();
         return channel.receiver.isStopped() && channel.receiver.error.message().contains("fatal error 1236");
     }
 
     public GtidSet executed() {
-        network.agenda.advance();
+        network.eventQueue.advance();
         return storage.executed();
     }
 
     /** A copy of the table. Maps each row to the {@link Write#id} of the write that inserted it. */
     public SortedMap<Long, Long> rows() {
-        network.agenda.advance();
+        network.eventQueue.advance();
         return new TreeMap<>(storage.rows);
     }
 
     /** Whether the table has the write's row. */
     public boolean has(Write write) {
-        network.agenda.advance();
+        network.eventQueue.advance();
         return Long.valueOf(write.id()).equals(storage.rows.get(write.row()));
     }
 
@@ -457,7 +460,7 @@ public final class SimServer {
 
     /** What a probe on a new connection would return, if the server answered. */
     public Instance instance() {
-        network.agenda.advance();
+        network.eventQueue.advance();
         return view.instance(view.binlogStart());
     }
 
@@ -486,16 +489,16 @@ public final class SimServer {
     }
 
     long now() {
-        return network.agenda.now();
+        return network.eventQueue.now();
     }
 
     /** Schedules work of this process. The work waits while the process hangs, and is dropped if the process ends. */
     void after(long nanos, Runnable action) {
-        int expected = incarnation;
-        network.agenda.after(nanos, () -> {
-            if (incarnation == expected && isHung()) {
-                deferred.add(action);
-            } else if (incarnation == expected && isUp()) {
+        int expectedIncarnation = incarnation;
+        network.eventQueue.after(nanos, () -> {
+            if (incarnation == expectedIncarnation && isHung()) {
+                deferredActions.add(action);
+            } else if (incarnation == expectedIncarnation && isUp()) {
                 action.run();
             }
         });
@@ -504,7 +507,7 @@ public final class SimServer {
     /** Runs the work at once, or when the hung process resumes. */
     void run(Runnable action) {
         if (isHung()) {
-            deferred.add(action);
+            deferredActions.add(action);
         } else {
             action.run();
         }
@@ -514,9 +517,9 @@ public final class SimServer {
         if (!isRunning() || !write.canReachServer()) {
             write.end(Write.State.REJECTED);
         } else if (isHung()) {
-            unread.add(write);
-            deferred.add(() -> {
-                unread.remove(write);
+            unreadWrites.add(write);
+            deferredActions.add(() -> {
+                unreadWrites.remove(write);
                 commits.write(write);
             });
         } else {
@@ -526,12 +529,16 @@ public final class SimServer {
 
     void flushBinlog() {
         storage.binlog.rotate();
-        commits.dumps.forEach(Dump::sendSoon);
+        commits.binlogDumpThreads.forEach(BinlogDumpThread::scheduleSend);
     }
 
     void purgeBinlogTo(Binlog.File file) {
         storage.binlog.purgeTo(
-                file, commits.dumps.stream().mapToInt(Dump::nextIndex).min().orElse(Integer.MAX_VALUE));
+                file,
+                commits.binlogDumpThreads.stream()
+                        .mapToInt(BinlogDumpThread::nextIndex)
+                        .min()
+                        .orElse(Integer.MAX_VALUE));
     }
 
     ServerException error(int number, String message) {

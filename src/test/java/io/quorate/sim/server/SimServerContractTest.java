@@ -8,16 +8,16 @@ class SimServerContractTest {
     @Nested
     class MySql extends ServerContract {
         @Override
-        ServerRig openRig() {
-            return new SimRig(Flavor.MYSQL);
+        ContractServerFixture createFixture() {
+            return new SimServerFixture(Flavor.MYSQL);
         }
     }
 
     @Nested
     class MariaDb extends ServerContract {
         @Override
-        ServerRig openRig() {
-            return new SimRig(Flavor.MARIADB);
+        ContractServerFixture createFixture() {
+            return new SimServerFixture(Flavor.MARIADB);
         }
     }
 }

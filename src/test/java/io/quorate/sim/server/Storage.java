@@ -31,8 +31,8 @@ final class Storage {
         return new TransactionId(
                 serverId,
                 flavor == Flavor.MYSQL
-                        ? binlog.logged.lowestUnused(serverId)
-                        : Math.max(sequenceFloor, binlog.logged.highest()) + 1);
+                        ? binlog.loggedGtids.lowestUnused(serverId)
+                        : Math.max(sequenceFloor, binlog.loggedGtids.highest()) + 1);
     }
 
     /** Makes a logged transaction visible. Repeating this has no effect. */
@@ -107,12 +107,12 @@ final class Storage {
         if (flavor == Flavor.MYSQL) {
             return committed.toSet();
         }
-        GtidSet state = binlog.logged.toSet();
+        GtidSet state = binlog.loggedGtids.toSet();
         TransactionId logged = binlogPos();
-        boolean isOwnLater = logged != null
+        boolean hasLaterLocalTransaction = logged != null
                 && logged.serverId() == serverId
                 && (slavePos == null || logged.sequence() > slavePos.sequence());
-        return (slavePos == null || isOwnLater || binlog.logged.contains(slavePos))
+        return (slavePos == null || hasLaterLocalTransaction || binlog.loggedGtids.contains(slavePos))
                 ? state
                 : state.union(slavePos.toSet(flavor));
     }

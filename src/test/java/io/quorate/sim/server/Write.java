@@ -52,7 +52,7 @@ public final class Write {
     }
 
     public State state() {
-        server.network.agenda.advance();
+        server.network.eventQueue.advance();
         return state;
     }
 
@@ -67,13 +67,13 @@ public final class Write {
 
     /** Empty unless the write has reached the binary log. */
     public Optional<GtidSet> gtid() {
-        server.network.agenda.advance();
+        server.network.eventQueue.advance();
         return Optional.ofNullable(transaction).map(logged -> logged.id().toSet(server.flavor()));
     }
 
     /** When the write reached the binary log. */
     public long committedAtNanos() {
-        server.network.agenda.advance();
+        server.network.eventQueue.advance();
         return Objects.requireNonNull(transaction, "the write was not logged").loggedAt();
     }
 
@@ -87,7 +87,7 @@ public final class Write {
 
     /** The names of the replicas that had received the write when the client got its answer. */
     public List<String> receivers() {
-        server.network.agenda.advance();
+        server.network.eventQueue.advance();
         return List.copyOf(receivers);
     }
 
@@ -105,11 +105,11 @@ public final class Write {
         return client == null || !server.network.isCut(client, server.name());
     }
 
-    void logged(Transaction logged) {
+    void markLogged(Transaction logged) {
         transaction = logged;
     }
 
-    void committed(boolean isReplicaAcknowledged) {
+    void markCommitted(boolean isReplicaAcknowledged) {
         wasReplicaAcknowledged = isReplicaAcknowledged;
         acknowledgedAt = server.now();
         end(canReachServer() ? State.ACKNOWLEDGED : State.UNKNOWN);

@@ -61,7 +61,7 @@ class HealthChecksTest {
     }
 
     @Test
-    void aLogIsStalledOnlyIfEntriesWaitAndNoneIsApplied() {
+    void theRaftLogIsStalledOnlyIfEntriesWaitAndNoneIsApplied() {
         AtomicLong applied = new AtomicLong();
         assertThat(tick(new LogProgressCheck(() -> new LogProgress(5, 5)), 100)).isEmpty();
         assertThat(tick(new LogProgressCheck(() -> new LogProgress(applied.incrementAndGet(), 1000)), 100))

@@ -19,66 +19,66 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The node n1 leads n2 and n3. */
 class HealthMonitorTest implements HealthMonitor.Host, MemberReports {
 
-    private static final int LONG = 300;
+    private static final int MANY_TICKS = 300;
 
-    private final FakeNodeCluster group = FakeNodeCluster.ofThree().ledBy("n1");
+    private final FakeNodeCluster raftCluster = FakeNodeCluster.ofThree().ledBy("n1");
     private final Map<String, Report> reports = new HashMap<>();
-    private Optional<HealthProblem> own = Optional.empty();
+    private Optional<HealthProblem> localProblem = Optional.empty();
     private boolean isRecovering;
-    private final HealthMonitor monitor = new HealthMonitor(this, group, this, List.of(() -> own));
+    private final HealthMonitor monitor = new HealthMonitor(this, raftCluster, this, List.of(() -> localProblem));
 
     @BeforeEach
-    void allPass() {
+    void makeAllNodesHealthy() {
         setActive("n3", true);
-        reports("n2");
-        reports("n3");
+        setReport("n2");
+        setReport("n3");
     }
 
     @ParameterizedTest
     @EnumSource(names = {"JOURNAL_UNWRITABLE", "LOG_STALLED", "HOOKS_CANNOT_START", "PROBES_STALLED"})
-    void anUnableLeaderTransfersToANodeThatPasses(Code code) {
-        fail(code);
-        reports("n2", Code.HOOKS_CANNOT_START);
+    void anUnhealthyLeaderTransfersLeadershipToAHealthyNode(Code code) {
+        setLocalProblem(code);
+        setReport("n2", Code.HOOKS_CANNOT_START);
         tick(HandOverPolicy.UNABLE_TICKS);
-        assertThat(group.calls).containsExactly("transfer to n3");
+        assertThat(raftCluster.calls).containsExactly("transfer to n3");
     }
 
     @ParameterizedTest
     @EnumSource(names = {"PROBES_LATE", "LOG_OUTPUT_BLOCKED", "CLOCK_SKEW"})
     void aWarningIsOnlyReported(Code code) {
-        fail(code);
-        tick(LONG);
+        setLocalProblem(code);
+        tick(MANY_TICKS);
         assertThat(codes()).containsExactly(code);
         assertThat(monitor.problems()).noneMatch(HealthProblem::preventsRequests);
-        assertThat(group.calls).isEmpty();
+        assertThat(raftCluster.calls).isEmpty();
     }
 
     @Test
-    void staysIfNoOtherNodePasses() {
-        fail(Code.HOOKS_CANNOT_START);
-        reports("n2", Code.HOOKS_CANNOT_START);
+    void keepsTheLeadershipIfNoOtherNodeIsHealthy() {
+        setLocalProblem(Code.HOOKS_CANNOT_START);
+        setReport("n2", Code.HOOKS_CANNOT_START);
         kill("n3");
-        tick(LONG);
-        assertThat(group.calls).isEmpty();
+        tick(MANY_TICKS);
+        assertThat(raftCluster.calls).isEmpty();
         assertThat(monitor.health().canFailOver()).isFalse();
     }
 
     @Test
     void aFailedTransferIsRepeatedWithTheNextNode() {
-        group.failWith(new IllegalStateException("refused"));
-        fail(Code.PROBES_STALLED);
+        raftCluster.failWith(new IllegalStateException("refused"));
+        setLocalProblem(Code.PROBES_STALLED);
         tick(HandOverPolicy.UNABLE_TICKS + HandOverPolicy.RETRY_TICKS);
-        assertThat(group.calls).containsExactly("transfer to n2", "transfer to n3");
+        assertThat(raftCluster.calls).containsExactly("transfer to n2", "transfer to n3");
     }
 
     @Test
     void aRecoveryDelaysTheTransferOnlyBriefly() {
         isRecovering = true;
-        fail(Code.HOOKS_CANNOT_START);
+        setLocalProblem(Code.HOOKS_CANNOT_START);
         tick(HandOverPolicy.RECOVERY_TICKS - 1);
-        assertThat(group.calls).isEmpty();
+        assertThat(raftCluster.calls).isEmpty();
         tick(1);
-        assertThat(group.calls).hasSize(1);
+        assertThat(raftCluster.calls).hasSize(1);
     }
 
     @Test
@@ -87,53 +87,53 @@ class HealthMonitorTest implements HealthMonitor.Host, MemberReports {
         assertThat(monitor.health().survivableFailures()).isEqualTo(1);
         kill("n3");
         tick(MemberChecks.UNREACHABLE_TICKS + 10);
-        reports("n2", Code.MEMBER_UNREACHABLE);
-        tick(LONG);
+        setReport("n2", Code.MEMBER_UNREACHABLE);
+        tick(MANY_TICKS);
         assertThat(codes()).containsExactly(Code.MEMBER_UNREACHABLE);
         assertThat(monitor.health().survivableFailures()).isZero();
         assertThat(monitor.health().canFailOver()).isTrue();
 
-        reports("n2");
+        setReport("n2");
         tick(10);
-        allPass();
-        tick(LONG);
+        makeAllNodesHealthy();
+        tick(MANY_TICKS);
         assertThat(codes()).isEmpty();
-        assertThat(group.calls).isEmpty();
+        assertThat(raftCluster.calls).isEmpty();
     }
 
     @Test
-    void aLeaderThatAloneMissesAMemberTransfersOutsideARecovery() {
+    void transfersAfterTheRecoveryIfOnlyTheLeaderCannotReachAMember() {
         kill("n3");
         isRecovering = true;
-        tick(LONG);
-        assertThat(group.calls).isEmpty();
+        tick(MANY_TICKS);
+        assertThat(raftCluster.calls).isEmpty();
         isRecovering = false;
         tick(HandOverPolicy.DISCONNECTED_TICKS);
-        assertThat(group.calls).containsExactly("transfer to n2");
+        assertThat(raftCluster.calls).containsExactly("transfer to n2");
     }
 
     @Test
-    void anOlderNodeSucceedsOnlyAnUnableLeader() {
+    void transfersToANodeOfAnOlderReleaseOnlyIfTheLeaderIsUnhealthy() {
         reports.put("n2", new Report(true, Optional.empty()));
         kill("n3");
-        tick(LONG);
-        assertThat(group.calls).isEmpty();
-        fail(Code.HOOKS_CANNOT_START);
+        tick(MANY_TICKS);
+        assertThat(raftCluster.calls).isEmpty();
+        setLocalProblem(Code.HOOKS_CANNOT_START);
         tick(HandOverPolicy.UNABLE_TICKS);
-        assertThat(group.calls).containsExactly("transfer to n2");
+        assertThat(raftCluster.calls).containsExactly("transfer to n2");
     }
 
     @Test
     void aFollowerTransfersNothing() {
-        group.ledBy("n2");
-        fail(Code.HOOKS_CANNOT_START);
-        tick(LONG);
-        assertThat(group.calls).isEmpty();
+        raftCluster.ledBy("n2");
+        setLocalProblem(Code.HOOKS_CANNOT_START);
+        tick(MANY_TICKS);
+        assertThat(raftCluster.calls).isEmpty();
     }
 
     @Test
     void withoutALeaderNoFailoverIsPossible() {
-        group.withoutLeader();
+        raftCluster.withoutLeader();
         tick(MemberChecks.LEADERLESS_TICKS);
         assertThat(codes()).containsExactly(Code.NO_LEADER);
         assertThat(monitor.health().canFailOver()).isFalse();
@@ -141,20 +141,20 @@ class HealthMonitorTest implements HealthMonitor.Host, MemberReports {
 
     @Test
     void aNodeWithoutHooksStillCountsForTheQuorum() {
-        reports("n3", Code.HOOKS_CANNOT_START);
+        setReport("n3", Code.HOOKS_CANNOT_START);
         assertThat(monitor.health().survivableFailures()).isEqualTo(1);
-        reports("n2", Code.HOOKS_CANNOT_START);
+        setReport("n2", Code.HOOKS_CANNOT_START);
         assertThat(monitor.health().survivableFailures()).isZero();
-        reports("n2");
-        reports("n3", Code.LOG_STALLED);
+        setReport("n2");
+        setReport("n3", Code.LOG_STALLED);
         assertThat(monitor.health().survivableFailures()).isZero();
     }
 
-    private void fail(Code code) {
-        own = Optional.of(new HealthProblem(code, "why"));
+    private void setLocalProblem(Code code) {
+        localProblem = Optional.of(new HealthProblem(code, "why"));
     }
 
-    private void reports(String id, Code... codes) {
+    private void setReport(String id, Code... codes) {
         reports.put(
                 id,
                 new Report(
@@ -170,7 +170,7 @@ class HealthMonitorTest implements HealthMonitor.Host, MemberReports {
     }
 
     private void setActive(String id, boolean isActive) {
-        group.put(id, id + ":10008", "http://" + id, isActive);
+        raftCluster.put(id, id + ":10008", "http://" + id, isActive);
     }
 
     private void tick(int times) {

@@ -55,7 +55,7 @@ class IsolationFencingTest {
     private FakeServers servers = FakeServers.of(topology);
     private Instant now = Topologies.NOW;
     private boolean hasQuorum = true;
-    private boolean isOn = true;
+    private boolean fencesIsolatedPrimary = true;
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({
@@ -67,12 +67,18 @@ class IsolationFencingTest {
         "primary elsewhere, true, false, db2 db3 db4, west, true"
     })
     void fencesOnlyALocalPrimaryThatIsCutOff(
-            String name, boolean policy, boolean quorum, String lost, String dataCenter, boolean staysWritable) {
-        isOn = policy;
+            String name,
+            boolean policy,
+            boolean quorum,
+            String unreachableServers,
+            String dataCenter,
+            boolean staysWritable) {
+        fencesIsolatedPrimary = policy;
         IsolationGuard guard = guard(dataCenter);
         guard.tick();
         hasQuorum = quorum;
-        Stream.of(lost.split(" ")).forEach(server -> servers.server(server).die());
+        Stream.of(unreachableServers.split(" "))
+                .forEach(server -> servers.server(server).makeUnreachable());
 
         guard.tick();
 
@@ -86,7 +92,7 @@ class IsolationFencingTest {
         "dc=west unreachable failing=60s, true",
         "dc=west unreachable failing=10s, false"
     })
-    void replicasThatWereDownBeforeProveNoIsolation(String replica, boolean staysWritable) {
+    void doesNotFenceIfTheReplicasWereAlreadyDown(String replica, boolean staysWritable) {
         topology = Topologies.parse("db1 primary dc=east\n+ db2 " + replica);
         servers = FakeServers.of(topology);
         IsolationGuard guard = guard("east");
@@ -99,7 +105,7 @@ class IsolationFencingTest {
     }
 
     @Test
-    void aDeniedLoginProvesThatTheNetworkWorks() {
+    void doesNotFenceIfTheReplicasAnswerWithAccessDenied() {
         IsolationGuard guard = guard("east");
         guard.tick();
         hasQuorum = false;
@@ -114,7 +120,7 @@ class IsolationFencingTest {
     void aFailedFenceIsRetried() {
         primary().failOn("setReadOnly", ProbeFailure.Kind.TIMEOUT);
         IsolationGuard guard = isolate();
-        primary().mend("setReadOnly");
+        primary().stopFailing("setReadOnly");
         now = now.plusSeconds(2);
 
         guard.tick();
@@ -135,13 +141,13 @@ class IsolationFencingTest {
 
     @ParameterizedTest
     @CsvSource({"failover", "promotion by SQL", "not the leader", "read-only before", "damaged file"})
-    void thePrimaryStaysReadOnly(String cause) throws Exception {
+    void thePrimaryStaysReadOnlyIfReleasingTheFenceIsUnsafe(String cause) throws Exception {
         if (cause.equals("read-only before")) {
             servers.forOperations(PRIMARY).setReadOnly(true, true);
         }
         isolate();
         switch (cause) {
-            case "failover" -> new PastRecoveries(log).recovered("db1", "db2");
+            case "failover" -> new PastRecoveries(log).addCompleted("db1", "db2");
             case "promotion by SQL" -> promoteBySql();
             case "not the leader" -> log.loseLeadership();
             case "damaged file" -> Files.writeString(file(), "db1\\:3306=\\uZZ");
@@ -154,7 +160,7 @@ class IsolationFencingTest {
     }
 
     @Test
-    void aRecordFromBeforeLaterWritesIsDropped() throws ServerException {
+    void dropsAFenceRecordIfThePrimaryHasWrittenSince() throws ServerException {
         servers.forOperations(PRIMARY).setReadOnly(true, true);
         new UnreportedFences(file()).put(PRIMARY, new IsolationFence("older.000001:4", false));
 
@@ -196,7 +202,7 @@ class IsolationFencingTest {
     }
 
     private void promoteBySql() throws ServerException {
-        servers.server("db2").comeUp();
+        servers.server("db2").makeReachable();
         ServerGateway replica = servers.forOperations(Topologies.key("db2"));
         replica.stopReplication("", ReplicationThreads.BOTH);
         replica.resetReplication("");
@@ -207,14 +213,14 @@ class IsolationFencingTest {
         IsolationGuard guard = guard("east");
         guard.tick();
         hasQuorum = false;
-        List.of("db2", "db3").forEach(name -> servers.server(name).die());
+        List.of("db2", "db3").forEach(name -> servers.server(name).makeUnreachable());
         guard.tick();
         return guard;
     }
 
     private void healAndRestart() {
         hasQuorum = true;
-        List.of("db2", "db3").forEach(name -> servers.server(name).comeUp());
+        List.of("db2", "db3").forEach(name -> servers.server(name).makeReachable());
         guard("east").tick();
         Reconcilers.of(services(), key -> Optional.of(topology)).tick();
     }
@@ -242,7 +248,7 @@ class IsolationFencingTest {
             @SuppressWarnings("unchecked") // the key is a flag
             public <T> T get(Key<T> key) {
                 return key.equals(RecoveryKeys.FENCE_ISOLATED_PRIMARY)
-                        ? (T) Boolean.valueOf(isOn)
+                        ? (T) Boolean.valueOf(fencesIsolatedPrimary)
                         : Values.DEFAULTS.get(key);
             }
         };

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeoutException;
 final class FakePeers {
 
     final List<FakeNode> nodes = new ArrayList<>();
-    final List<String> audited = new ArrayList<>();
+    final List<String> auditEvents = new ArrayList<>();
     Duration replyDelay = Duration.ZERO;
     long epoch = 1;
     private Instant now = Topologies.NOW;
@@ -33,10 +33,10 @@ final class FakePeers {
         for (int i = 0; i < 3; i++) {
             nodes.add(new FakeNode(i, settings));
         }
-        pass(2);
+        advanceSeconds(2);
     }
 
-    void pass(int seconds) {
+    void advanceSeconds(int seconds) {
         Instant end = now.plusSeconds(seconds);
         while (now.isBefore(end)) {
             now = now.plus(Peers.TICK);
@@ -47,19 +47,20 @@ final class FakePeers {
     final class FakeNode implements PeerChannel, Peers.Host {
         final Peers peers;
         final List<Observation> offered = new ArrayList<>();
-        CompletableFuture<Observation> attempt = new CompletableFuture<>();
+        CompletableFuture<Observation> probeResult = new CompletableFuture<>();
         boolean isUp = true;
         boolean isReachable = true;
-        int yields;
+        int yieldCount;
         Duration clockAhead;
-        Optional<Duration> shift = Optional.empty();
+        Optional<Duration> clockShift = Optional.empty();
         private final int number;
         private final Map<String, PeerChannel.Handler> handlers = new HashMap<>();
 
         FakeNode(int number, PeerSettings settings) {
             this.number = number;
             this.clockAhead = Duration.ofHours(number);
-            peers = new Peers(this, this, () -> settings, (type, key, by, message) -> audited.add(type), this::time);
+            peers = new Peers(
+                    this, this, () -> settings, (type, key, by, message) -> auditEvents.add(type), this::time);
             peers.serve();
         }
 
@@ -111,7 +112,7 @@ final class FakePeers {
 
         @Override
         public CompletionStage<Observation> check(InstanceKey server) {
-            return attempt;
+            return probeResult;
         }
 
         @Override
@@ -120,13 +121,13 @@ final class FakePeers {
         }
 
         @Override
-        public void shiftClock(Duration by) {
-            shift = Optional.of(by);
+        public void shiftClock(Duration offset) {
+            clockShift = Optional.of(offset);
         }
 
         @Override
         public boolean yieldLeadership() {
-            yields++;
+            yieldCount++;
             return true;
         }
     }

@@ -14,10 +14,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class PeerClocksTest {
 
-    private final FakePeers all = new FakePeers();
-    private final FakeNode first = all.nodes.get(0);
-    private final FakeNode second = all.nodes.get(1);
-    private final FakeNode third = all.nodes.get(2);
+    private final FakePeers fakePeers = new FakePeers();
+    private final FakeNode firstNode = fakePeers.nodes.get(0);
+    private final FakeNode secondNode = fakePeers.nodes.get(1);
+    private final FakeNode thirdNode = fakePeers.nodes.get(2);
 
     private static List<Optional<Long>> skews(FakeNode node) {
         return node.peers.report().nodes().stream()
@@ -27,64 +27,67 @@ class PeerClocksTest {
 
     @Test
     void reportsTheSkewOfEachNodeThatAnswers() {
-        assertThat(skews(second)).containsExactly(Optional.of(-3600L), Optional.of(0L), Optional.of(3600L));
-        assertThat(second.peers.report().nodes())
+        assertThat(skews(secondNode)).containsExactly(Optional.of(-3600L), Optional.of(0L), Optional.of(3600L));
+        assertThat(secondNode.peers.report().nodes())
                 .map(NodesReport.Entry::isSkewed)
                 .containsExactly(true, false, true);
 
-        third.isUp = false;
-        all.pass(2);
-        assertThat(skews(second)).containsExactly(Optional.of(-3600L), Optional.of(0L), Optional.empty());
+        thirdNode.isUp = false;
+        fakePeers.advanceSeconds(2);
+        assertThat(skews(secondNode)).containsExactly(Optional.of(-3600L), Optional.of(0L), Optional.empty());
     }
 
     @Test
     void slowRepliesShowNoSkew() {
-        all.nodes.forEach(node -> node.clockAhead = Duration.ZERO);
-        all.pass(2);
-        all.replyDelay = Duration.ofSeconds(20);
-        all.pass(300);
+        fakePeers.nodes.forEach(node -> node.clockAhead = Duration.ZERO);
+        fakePeers.advanceSeconds(2);
+        fakePeers.replyDelay = Duration.ofSeconds(20);
+        fakePeers.advanceSeconds(300);
 
-        assertThat(skews(first)).containsOnly(Optional.of(0L));
-        assertThat(first.peers.report().warnings()).isEmpty();
+        assertThat(skews(firstNode)).containsOnly(Optional.of(0L));
+        assertThat(firstNode.peers.report().warnings()).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(ints = {-2, 2})
-    void onlyTheDeviatingNodeFollowsTheMajority(int hours) {
-        FakePeers group = new FakePeers();
-        group.nodes.get(2).isUp = false;
-        group.nodes.get(0).clockAhead = Duration.ofHours(hours);
-        group.nodes.get(1).clockAhead = Duration.ZERO;
-        group.nodes.get(2).clockAhead = Duration.ofSeconds(3);
-        group.pass(3);
-        assertThat(group.nodes).as("no clock is shifted while only two nodes are up").allMatch(node -> node.shift.isEmpty());
+    void onlyTheSkewedNodeShiftsItsClockToTheMajoritys(int hours) {
+        FakePeers raftCluster = new FakePeers();
+        raftCluster.nodes.get(2).isUp = false;
+        raftCluster.nodes.get(0).clockAhead = Duration.ofHours(hours);
+        raftCluster.nodes.get(1).clockAhead = Duration.ZERO;
+        raftCluster.nodes.get(2).clockAhead = Duration.ofSeconds(3);
+        raftCluster.advanceSeconds(3);
+        assertThat(raftCluster.nodes)
+                .as("no clock is shifted while only two nodes are up")
+                .allMatch(node -> node.clockShift.isEmpty());
 
-        group.nodes.get(2).isUp = true;
-        group.pass(3);
-        assertThat(group.nodes)
-                .map(node -> node.shift)
+        raftCluster.nodes.get(2).isUp = true;
+        raftCluster.advanceSeconds(3);
+        assertThat(raftCluster.nodes)
+                .map(node -> node.clockShift)
                 .containsExactly(Optional.of(Duration.ofHours(-hours)), Optional.empty(), Optional.empty());
     }
 
     @Test
-    void threeDifferentTimesAreReportedAndMoveNoClock() {
-        assertThat(all.nodes).allMatch(node -> node.shift.isEmpty());
-        assertThat(first.peers.report().nodes())
+    void shiftsNoClockIfAllThreeClocksDiffer() {
+        assertThat(fakePeers.nodes).allMatch(node -> node.clockShift.isEmpty());
+        assertThat(firstNode.peers.report().nodes())
                 .map(NodesReport.Entry::countsOtherTime)
                 .containsExactly(false, true, true);
     }
 
     @Test
     void statusesWithAndWithoutClocksAreBothReadable() {
-        byte[] reply = first.ask("1", NodeStatuses.TOPIC, new byte[0], Duration.ZERO)
+        byte[] reply = firstNode
+                .ask("1", NodeStatuses.TOPIC, new byte[0], Duration.ZERO)
                 .toCompletableFuture()
                 .join();
         byte[] withoutClocks = PeerCodec.encode(PeerCodec.decode(reply, NodeStatuses.Status.class));
-        second.serve(NodeStatuses.TOPIC, request -> CompletableFuture.completedFuture(withoutClocks));
-        all.pass(2);
+        secondNode.serve(NodeStatuses.TOPIC, request -> CompletableFuture.completedFuture(withoutClocks));
+        fakePeers.advanceSeconds(2);
 
-        NodesReport.Entry older = first.peers.report().nodes().get(1);
-        assertThat(older.canVote()).isTrue();
-        assertThat(older.clockSkew()).isEmpty();
+        NodesReport.Entry olderReleaseEntry = firstNode.peers.report().nodes().get(1);
+        assertThat(olderReleaseEntry.canVote()).isTrue();
+        assertThat(olderReleaseEntry.clockSkew()).isEmpty();
     }
 }

@@ -35,10 +35,10 @@ class PeersTest {
 
     private static final InstanceKey DB1 = Topologies.key("db1");
 
-    private final FakePeers all = new FakePeers();
-    private final FakeNode leader = all.nodes.get(0);
-    private final FakeNode second = all.nodes.get(1);
-    private final FakeNode third = all.nodes.get(2);
+    private final FakePeers fakePeers = new FakePeers();
+    private final FakeNode leader = fakePeers.nodes.get(0);
+    private final FakeNode secondNode = fakePeers.nodes.get(1);
+    private final FakeNode thirdNode = fakePeers.nodes.get(2);
     private final Observation healthy =
             Topologies.parse("db1 primary dc=dc2").member(DB1).orElseThrow().observation();
     private Observation failing = failure(ProbeFailure.Kind.TIMEOUT);
@@ -60,114 +60,119 @@ class PeersTest {
         "UNKNOWN_HOST, OPEN"
     })
     void onlyAnUnreachableServerCountsAsFailed(ProbeFailure.Kind kind, Verdict expected) {
-        second.attempt.complete(failure(kind));
-        third.attempt.complete(healthy);
+        secondNode.probeResult.complete(failure(kind));
+        thirdNode.probeResult.complete(healthy);
         assertThat(poll().verdict()).isEqualTo(expected);
     }
 
     @Test
     void aVoteExpires() {
-        second.attempt.complete(failing);
+        secondNode.probeResult.complete(failing);
         assertThat(poll().verdict()).isEqualTo(Verdict.CONFIRMED);
-        second.attempt = new CompletableFuture<>();
-        all.pass(3);
+        secondNode.probeResult = new CompletableFuture<>();
+        fakePeers.advanceSeconds(3);
         assertThat(poll().verdict()).isEqualTo(Verdict.OPEN);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aLateVoteDoesNotCountForAnotherFailureOrEpoch(boolean isNewEpoch) {
-        CompletableFuture<Observation> late = second.attempt;
+        CompletableFuture<Observation> lateVote = secondNode.probeResult;
         poll();
-        second.attempt = new CompletableFuture<>();
-        all.pass(1);
+        secondNode.probeResult = new CompletableFuture<>();
+        fakePeers.advanceSeconds(1);
         if (isNewEpoch) {
-            all.epoch++;
+            fakePeers.epoch++;
         } else {
             failing = failure(ProbeFailure.Kind.TIMEOUT);
         }
         poll();
-        late.complete(failing);
+        lateVote.complete(failing);
         assertThat(poll().verdict()).isEqualTo(Verdict.OPEN);
     }
 
     @Test
-    void aTieRaisesOneAlarmThatFollowersShow() {
-        second.attempt.complete(healthy);
-        third.isUp = false;
+    void aTiedVoteIsAuditedOnceAndReportedByFollowers() {
+        secondNode.probeResult.complete(healthy);
+        thirdNode.isUp = false;
         assertThat(poll().isOverdue()).isFalse();
         for (int review = 0; review < 20; review++) {
-            all.pass(1);
+            fakePeers.advanceSeconds(1);
             poll();
         }
-        assertThat(all.audited).containsExactly("no-agreement");
-        assertThat(second.peers.report().tallies()).containsExactly(poll());
+        assertThat(fakePeers.auditEvents).containsExactly("no-agreement");
+        assertThat(secondNode.peers.report().tallies()).containsExactly(poll());
     }
 
-    private void failEverything(FakeNode node) {
+    private void failAllProbes(FakeNode node) {
         node.peers.sharing().assign(failing, true);
         node.peers.sharing().probed(failing);
-        node.attempt.complete(failing);
+        node.probeResult.complete(failing);
     }
 
     @Test
-    void aLeaderThatAloneFailsMostServersLosesItsVoteAndYields() {
-        failEverything(leader);
-        second.attempt.complete(failing);
-        all.pass(30);
+    void theLeaderLosesItsVoteAndYieldsIfOnlyItsProbesOfMostServersFail() {
+        failAllProbes(leader);
+        secondNode.probeResult.complete(failing);
+        fakePeers.advanceSeconds(30);
         assertThat(poll().verdict()).isEqualTo(Verdict.OPEN);
-        assertThat(leader.yields).isEqualTo(1);
+        assertThat(leader.yieldCount).isEqualTo(1);
     }
 
     @Test
     void anOutageOfMostServersImpairsNoNode() {
-        failEverything(leader);
-        failEverything(second);
-        all.pass(30);
+        failAllProbes(leader);
+        failAllProbes(secondNode);
+        fakePeers.advanceSeconds(30);
         assertThat(poll().verdict()).isEqualTo(Verdict.CONFIRMED);
-        assertThat(leader.yields).isZero();
+        assertThat(leader.yieldCount).isZero();
     }
 
     @Test
-    void everyNodeKnowsWhatTheLeaderCannotReach() {
+    void everyNodeReportsTheServersThatTheLeaderCannotReach() {
         leader.peers.sharing().pinged(DB1, false);
-        all.pass(2);
-        assertThat(all.nodes).allMatch(node -> node.peers.report().unreached().equals(Set.of(DB1)));
+        fakePeers.advanceSeconds(2);
+        assertThat(fakePeers.nodes)
+                .allMatch(node -> node.peers.report().unreached().equals(Set.of(DB1)));
 
         leader.peers.sharing().pinged(DB1, true);
-        second.peers.sharing().pinged(DB1, false);
-        all.pass(2);
-        assertThat(all.nodes).allMatch(node -> node.peers.report().unreached().isEmpty());
+        secondNode.peers.sharing().pinged(DB1, false);
+        fakePeers.advanceSeconds(2);
+        assertThat(fakePeers.nodes)
+                .allMatch(node -> node.peers.report().unreached().isEmpty());
     }
 
     private List<FakeNode> owners() {
-        return all.nodes.stream()
+        return fakePeers.nodes.stream()
                 .filter(node -> node.peers.sharing().assign(healthy, false) == ProbeSharing.Role.OWNER)
                 .toList();
     }
 
     @Test
-    void anUnreachableNodeLosesItsShareUntilItIsStable() {
-        assertThat(owners()).containsExactly(third);
-        third.isReachable = false;
-        all.pass(2);
-        third.isReachable = true;
-        all.pass(5);
-        assertThat(owners()).hasSize(1).doesNotContain(third);
-        all.pass(7);
-        assertThat(owners()).containsExactly(third);
+    void anUnreachableNodeGetsNoProbesAssignedUntilItIsStable() {
+        assertThat(owners()).containsExactly(thirdNode);
+        thirdNode.isReachable = false;
+        fakePeers.advanceSeconds(2);
+        thirdNode.isReachable = true;
+        fakePeers.advanceSeconds(5);
+        assertThat(owners()).hasSize(1).doesNotContain(thirdNode);
+        fakePeers.advanceSeconds(7);
+        assertThat(owners()).containsExactly(thirdNode);
     }
 
     @Test
     void aDelayedResultFromAnotherClockNeverLooksNewerThanItIs() {
-        Instant real = leader.time();
-        third.peers.sharing().probed(healthy.succeeded(healthy.instance().orElseThrow(), third.time(), third.time()));
-        all.replyDelay = Duration.ofMillis(300);
-        all.pass(10);
+        Instant probeTime = leader.time();
+        thirdNode
+                .peers
+                .sharing()
+                .probed(healthy.succeeded(healthy.instance().orElseThrow(), thirdNode.time(), thirdNode.time()));
+        fakePeers.replyDelay = Duration.ofMillis(300);
+        fakePeers.advanceSeconds(10);
         assertThat(leader.offered).singleElement().satisfies(result -> {
             assertThat(result.observer()).contains("2");
-            assertThat(result.lastSeen()).contains(real);
-            assertThat(result.lastChecked()).contains(real.plusMillis(300));
+            assertThat(result.lastSeen()).contains(probeTime);
+            assertThat(result.lastChecked()).contains(probeTime.plusMillis(300));
         });
     }
 
@@ -185,10 +190,11 @@ class PeersTest {
         List<Instance> sent = topology.members().stream()
                 .map(member -> member.instance().orElseThrow().withGtid(mixed))
                 .toList();
-        sent.forEach(server -> third.peers
+        sent.forEach(server -> thirdNode
+                .peers
                 .sharing()
-                .probed(Observation.unprobed(server.key()).succeeded(server, third.time(), third.time())));
-        all.pass(1);
+                .probed(Observation.unprobed(server.key()).succeeded(server, thirdNode.time(), thirdNode.time())));
+        fakePeers.advanceSeconds(1);
         assertThat(leader.offered.stream().map(result -> result.instance().orElseThrow()))
                 .isEqualTo(sent);
     }

@@ -58,7 +58,7 @@ class AuditLogRoutesTest {
     }
 
     @Test
-    void skipsOnlyDryRuns() {
+    void doesNotRecordDryRunsButRecordsRequestsThatOnlyMentionDryRun() {
         node.get("/api/relocate/db2/3306/db3/3306?dryRun=true");
         assertThat(audit("")).isEmpty();
         node.get("/api/end-downtime/db1/3306?note=dryRun=true");
@@ -123,7 +123,7 @@ class AuditLogRoutesTest {
     }
 
     @Test
-    void hasPagesOfTwentyNewestFirst() {
+    void returnsPagesOfTwentyRecordsNewestFirst() {
         for (int i = 0; i < 45; i++) {
             node.get("/api/tag/db" + (i % 2 + 1) + "/3306?tag=n=" + i);
         }

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class AnalysisRoutesTest {
 
-    private static final Topology BROKEN = SampleServers.topology(
+    private static final Topology DEAD_PRIMARY_TOPOLOGY = SampleServers.topology(
             "db1:3306",
             failed(primary("db1", "shop", "db2", "db3")),
             seen(SampleServers.brokenReplica("db2", "db1")),
@@ -35,11 +35,11 @@ class AnalysisRoutesTest {
     @BeforeEach
     void failPrimary() {
         List<Diagnosis> before = diagnose(SampleServers.shop());
-        List<Diagnosis> after = diagnose(BROKEN);
+        List<Diagnosis> after = diagnose(DEAD_PRIMARY_TOPOLOGY);
         AnalysisChangelog changelog = AnalysisChangelog.EMPTY
                 .after(SampleServers.shop(), before, TestNode.NOW.minusSeconds(5))
-                .after(BROKEN, after, TestNode.NOW);
-        node.readModel.publish(BROKEN, after, changelog);
+                .after(DEAD_PRIMARY_TOPOLOGY, after, TestNode.NOW);
+        node.readModel.publish(DEAD_PRIMARY_TOPOLOGY, after, changelog);
     }
 
     private static List<Diagnosis> diagnose(Topology topology) {
@@ -91,9 +91,9 @@ class AnalysisRoutesTest {
     @Test
     void reportsWhyNoRecoveryRuns() {
         String reason = "recoveries are disabled; enable-global-recoveries allows them again";
-        List<Diagnosis> diagnoses = diagnose(BROKEN);
+        List<Diagnosis> diagnoses = diagnose(DEAD_PRIMARY_TOPOLOGY);
         node.readModel.publish(
-                BROKEN,
+                DEAD_PRIMARY_TOPOLOGY,
                 diagnoses,
                 AnalysisChangelog.EMPTY,
                 Map.of(diagnoses.get(0).key(), reason));
@@ -121,9 +121,10 @@ class AnalysisRoutesTest {
 
     @Test
     void hasNoChangelogBeforeAnythingChanged() {
-        try (TestNode fresh = new TestNode()) {
-            assertThat(fresh.get("/api/replication-analysis-changelog").body()).isEqualTo("null");
-            assertThat(fresh.get("/api/replication-analysis").details()).isEmpty();
+        try (TestNode healthyNode = new TestNode()) {
+            assertThat(healthyNode.get("/api/replication-analysis-changelog").body())
+                    .isEqualTo("null");
+            assertThat(healthyNode.get("/api/replication-analysis").details()).isEmpty();
         }
     }
 

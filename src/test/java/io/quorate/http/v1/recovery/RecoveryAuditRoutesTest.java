@@ -34,9 +34,9 @@ class RecoveryAuditRoutesTest {
     private final TestNode node = new TestNode();
 
     @BeforeEach
-    void recoverTwice() {
-        recover("first", NOW.minusSeconds(7200), true);
-        recover("second", NOW.minusSeconds(60), false);
+    void recordTwoRecoveries() {
+        recordRecovery("first", NOW.minusSeconds(7200), true);
+        recordRecovery("second", NOW.minusSeconds(60), false);
     }
 
     @AfterEach
@@ -44,7 +44,7 @@ class RecoveryAuditRoutesTest {
         node.close();
     }
 
-    private void recover(String uid, Instant at, boolean successful) {
+    private void recordRecovery(String uid, Instant at, boolean successful) {
         FailureSummary failure = new FailureSummary(
                 key("db1"),
                 "DeadMaster",
@@ -130,11 +130,12 @@ class RecoveryAuditRoutesTest {
 
     @ParameterizedTest
     @CsvSource({"audit-recovery", "audit-failure-detection"})
-    void reportsAutomaticRecoveryAsTheClusterPolicySetsIt(String path) {
-        String primary = "/0/AnalysisEntry/ClusterDetails/HasAutomatedMasterRecovery";
-        String intermediate = "/0/AnalysisEntry/ClusterDetails/HasAutomatedIntermediateMasterRecovery";
+    void automaticRecoveryFlagsFollowTheClusterPolicy(String path) {
+        String primaryFlagPointer = "/0/AnalysisEntry/ClusterDetails/HasAutomatedMasterRecovery";
+        String intermediateFlagPointer = "/0/AnalysisEntry/ClusterDetails/HasAutomatedIntermediateMasterRecovery";
         node.log.propose(new ClusterChange.Identify("db1:3306", "c-1", "shop", new TreeSet<>()));
-        assertThat(node.get("/api/" + path).json().at(primary).asText()).isEqualTo("false");
+        assertThat(node.get("/api/" + path).json().at(primaryFlagPointer).asText())
+                .isEqualTo("false");
 
         enable(RecoveryKindRule.RECOVER_PRIMARY);
         assertThat(node.get("/api/cluster-info/shop")
@@ -142,11 +143,14 @@ class RecoveryAuditRoutesTest {
                         .get("HasAutomatedMasterRecovery")
                         .asBoolean())
                 .isTrue();
-        assertThat(node.get("/api/" + path).json().at(primary).asText()).isEqualTo("true");
-        assertThat(node.get("/api/" + path).json().at(intermediate).asText()).isEqualTo("false");
+        assertThat(node.get("/api/" + path).json().at(primaryFlagPointer).asText())
+                .isEqualTo("true");
+        assertThat(node.get("/api/" + path).json().at(intermediateFlagPointer).asText())
+                .isEqualTo("false");
 
         enable(RecoveryKindRule.RECOVER_INTERMEDIATE);
-        assertThat(node.get("/api/" + path).json().at(intermediate).asText()).isEqualTo("true");
+        assertThat(node.get("/api/" + path).json().at(intermediateFlagPointer).asText())
+                .isEqualTo("true");
     }
 
     private void enable(String setting) {
@@ -157,25 +161,26 @@ class RecoveryAuditRoutesTest {
     void listsStepsInOrder() {
         JsonNode steps = node.get("/api/audit-recovery-steps/first").json();
         assertThat(steps).extracting(s -> s.get("Message").asText()).containsExactly("one", "two");
-        long number =
+        long recoveryId =
                 node.log.state().recoveries().recovery("first").orElseThrow().id();
-        assertThat(node.get("/api/audit-recovery-steps/" + number).json()).isEqualTo(steps);
+        assertThat(node.get("/api/audit-recovery-steps/" + recoveryId).json()).isEqualTo(steps);
         assertThat(node.get("/api/audit-recovery-steps/other").body()).isEqualTo("[]");
     }
 
     @Test
     void listsABlockedRecoveryUntilItsBlockerIsAcknowledged() {
-        long blocker =
+        long blockingRecoveryId =
                 node.log.state().recoveries().recovery("second").orElseThrow().id();
         String reason = "a recovery blocks another";
         node.readModel.publish(SampleServers.shop(), List.of(), AnalysisChangelog.EMPTY, Map.of(key("db1"), reason));
-        node.readModel.recoveryBlocked(new BlockedRecovery(key("db1"), "db1:3306", "DeadMaster", NOW, blocker, reason));
+        node.readModel.recoveryBlocked(
+                new BlockedRecovery(key("db1"), "db1:3306", "DeadMaster", NOW, blockingRecoveryId, reason));
         assertThat(node.get("/api/blocked-recoveries").body())
                 .isEqualTo("[{\"FailedInstanceKey\":{\"Hostname\":\"db1\",\"Port\":3306},\"ClusterName\":\"db1:3306\","
                         + "\"Analysis\":\"DeadMaster\",\"LastBlockedTimestamp\":\"2026-03-01 10:20:30\","
-                        + "\"BlockingRecoveryId\":" + blocker + ",\"Reason\":\"" + reason + "\"}]");
+                        + "\"BlockingRecoveryId\":" + blockingRecoveryId + ",\"Reason\":\"" + reason + "\"}]");
         assertThat(node.get("/api/blocked-recoveries/cluster/other").body()).isEqualTo("[]");
-        node.get("/api/ack-recovery/" + blocker + "?comment=seen");
+        node.get("/api/ack-recovery/" + blockingRecoveryId + "?comment=seen");
         assertThat(node.get("/api/blocked-recoveries").body()).isEqualTo("[]");
     }
 

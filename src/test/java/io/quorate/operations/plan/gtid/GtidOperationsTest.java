@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 /** Operations that change or inspect a server's GTID state. */
 class GtidOperationsTest {
 
-    private static final String ERRANT = "db1 gtid=1-1000\n+ db2 gtid=1-990,db2:1-3";
-    private static final String DB2 = "00000000-0000-0000-0000-000000000002";
+    private static final String ERRANT_TOPOLOGY = "db1 gtid=1-1000\n+ db2 gtid=1-990,db2:1-3";
+    private static final String DB2_UUID = "00000000-0000-0000-0000-000000000002";
 
     private static PlanContext context(String topology) {
         return new PlanContext(Topologies.parse(topology), OperationPolicy.DEFAULTS, Topologies.NOW);
@@ -37,7 +37,7 @@ class GtidOperationsTest {
                 refusal -> List.of("refused: " + refusal.message()));
     }
 
-    private static RefusalCode code(PlanningResult planningResult) {
+    private static RefusalCode refusalCode(PlanningResult planningResult) {
         return planningResult.fold(
                 ready -> {
                     throw new AssertionError("not refused: " + ready.plan());
@@ -47,72 +47,74 @@ class GtidOperationsTest {
 
     @Test
     void removesErrantGtidsWithReplicationStopped() {
-        assertThat(steps(plan(ERRANT, new ForgetErrant(key("db2")))))
+        assertThat(steps(plan(ERRANT_TOPOLOGY, new ForgetErrant(key("db2")))))
                 .containsExactly(
                         "db2: stop replication",
-                        "db2: reset its binary logs and remove " + DB2 + ":1-3 from gtid_executed",
+                        "db2: reset its binary logs and remove " + DB2_UUID + ":1-3 from gtid_executed",
                         "db2: start replication");
         assertThat(steps(plan("db1 gtid=1-1000\n+ db2 gtid=1-990,db2:1-3 stopped", new ForgetErrant(key("db2")))))
-                .containsExactly("db2: reset its binary logs and remove " + DB2 + ":1-3 from gtid_executed");
+                .containsExactly("db2: reset its binary logs and remove " + DB2_UUID + ":1-3 from gtid_executed");
     }
 
     @Test
     void refusesErrantRepairWithoutErrantGtidsOrOnMariaDb() {
         PlanningResult planningResult = plan("db1 gtid=1-1000\n+ db2 gtid=1-1010", new ForgetErrant(key("db2")));
-        assertThat(code(planningResult)).isEqualTo(RefusalCode.WRONG_STATE);
+        assertThat(refusalCode(planningResult)).isEqualTo(RefusalCode.WRONG_STATE);
         assertThat(steps(planningResult).get(0)).contains("no errant transactions");
-        assertThat(code(plan(ERRANT, new ForgetErrant(key("db1"))))).isEqualTo(RefusalCode.NOT_A_REPLICA);
+        assertThat(refusalCode(plan(ERRANT_TOPOLOGY, new ForgetErrant(key("db1")))))
+                .isEqualTo(RefusalCode.NOT_A_REPLICA);
         assertThat(steps(plan("* mariadb\ndb1\n+ db2", new InjectErrant(key("db2"), 1000))))
                 .containsExactly(
                         "refused: db2:3306 is a MariaDB server; errant transactions are located and repaired only on"
                                 + " MySQL");
-        assertThat(code(plan("* mariadb\ndb1\n+ db2", new ForgetErrant(key("db2")))))
+        assertThat(refusalCode(plan("* mariadb\ndb1\n+ db2", new ForgetErrant(key("db2")))))
                 .isEqualTo(RefusalCode.NO_GTID);
     }
 
     @Test
-    void aServerWithReplicasKeepsItsBinaryLogs() {
-        PlanningResult planningResult = plan(ERRANT + "\n  + db3 gtid=1-900", new ForgetErrant(key("db2")));
-        assertThat(code(planningResult)).isEqualTo(RefusalCode.WRONG_STATE);
+    void refusesToResetTheBinaryLogsOfAServerWithReplicas() {
+        PlanningResult planningResult = plan(ERRANT_TOPOLOGY + "\n  + db3 gtid=1-900", new ForgetErrant(key("db2")));
+        assertThat(refusalCode(planningResult)).isEqualTo(RefusalCode.WRONG_STATE);
         assertThat(steps(planningResult).get(0)).contains("[db3:3306]");
     }
 
     @Test
-    void aServerThatReplicatesOnAnotherChannelTooIsNotReset() {
-        PlanningResult planningResult = plan(ERRANT + " also-from=db9", new ForgetErrant(key("db2")));
-        assertThat(code(planningResult)).isEqualTo(RefusalCode.WRONG_STATE);
+    void refusesToResetAMultiSourceReplica() {
+        PlanningResult planningResult = plan(ERRANT_TOPOLOGY + " also-from=db9", new ForgetErrant(key("db2")));
+        assertThat(refusalCode(planningResult)).isEqualTo(RefusalCode.WRONG_STATE);
         assertThat(steps(planningResult).get(0)).contains("db9:3306 on channel 'second'");
     }
 
     @Test
     void transactionsOfAnAncestorAreNotErrant() {
-        String chain = "db1 gtid=1-1000\n+ db2 gtid=1-990,db2:1-3\n  + db3 gtid=1-995,db2:1-4,db3:7";
-        assertThat(steps(plan(chain, new ForgetErrant(key("db3")))))
+        String chainTopology = "db1 gtid=1-1000\n+ db2 gtid=1-990,db2:1-3\n  + db3 gtid=1-995,db2:1-4,db3:7";
+        assertThat(steps(plan(chainTopology, new ForgetErrant(key("db3")))))
                 .contains("db3: reset its binary logs and remove 00000000-0000-0000-0000-000000000003:7"
                         + " from gtid_executed");
     }
 
     @Test
     void restoresHistoryOnlyIfGtidExecutedIsEmpty() {
-        OracleGtidSet kept = OracleGtidSet.parse(DB2 + ":1-3");
-        assertThat(steps(plan("db1\n+ db2 gtid=none stopped", new RestoreHistory(key("db2"), kept))))
-                .containsExactly("db2: set gtid_purged to " + DB2 + ":1-3", "db2: start replication");
-        assertThat(code(plan(ERRANT, new RestoreHistory(key("db2"), kept)))).isEqualTo(RefusalCode.WRONG_STATE);
+        OracleGtidSet gtidsToRestore = OracleGtidSet.parse(DB2_UUID + ":1-3");
+        assertThat(steps(plan("db1\n+ db2 gtid=none stopped", new RestoreHistory(key("db2"), gtidsToRestore))))
+                .containsExactly("db2: set gtid_purged to " + DB2_UUID + ":1-3", "db2: start replication");
+        assertThat(refusalCode(plan(ERRANT_TOPOLOGY, new RestoreHistory(key("db2"), gtidsToRestore))))
+                .isEqualTo(RefusalCode.WRONG_STATE);
     }
 
     @Test
     void injectsEachErrantTransactionOnThePrimary() {
-        assertThat(steps(plan(ERRANT, new InjectErrant(key("db2"), 3))))
+        assertThat(steps(plan(ERRANT_TOPOLOGY, new InjectErrant(key("db2"), 3))))
                 .containsExactly(
-                        "db1: commit an empty transaction as " + DB2 + ":1",
-                        "db1: commit an empty transaction as " + DB2 + ":2",
-                        "db1: commit an empty transaction as " + DB2 + ":3");
+                        "db1: commit an empty transaction as " + DB2_UUID + ":1",
+                        "db1: commit an empty transaction as " + DB2_UUID + ":2",
+                        "db1: commit an empty transaction as " + DB2_UUID + ":3");
     }
 
     @Test
     void injectsNoMoreThanTheLimit() {
-        PlanningResult planningResult = plan(ERRANT, new InjectErrant(key("db2"), 2));
-        assertThat(code(planningResult)).isEqualTo(RefusalCode.BAD_ARGUMENT);
+        PlanningResult planningResult = plan(ERRANT_TOPOLOGY, new InjectErrant(key("db2"), 2));
+        assertThat(refusalCode(planningResult)).isEqualTo(RefusalCode.BAD_ARGUMENT);
         assertThat(steps(planningResult).get(0))
                 .contains("3 errant transactions")
                 .contains("?limit=3");
@@ -120,29 +122,30 @@ class GtidOperationsTest {
 
     @Test
     void injectsOnlyOnAReachableWritablePrimary() {
-        assertThat(code(plan(ERRANT.replace("db1", "db1 read-only"), new InjectErrant(key("db2"), 9))))
+        assertThat(refusalCode(plan(ERRANT_TOPOLOGY.replace("db1", "db1 read-only"), new InjectErrant(key("db2"), 9))))
                 .isEqualTo(RefusalCode.WRONG_STATE);
-        assertThat(code(plan(ERRANT.replace("db1", "db1 unreachable"), new InjectErrant(key("db2"), 9))))
+        assertThat(refusalCode(
+                        plan(ERRANT_TOPOLOGY.replace("db1", "db1 unreachable"), new InjectErrant(key("db2"), 9))))
                 .isEqualTo(RefusalCode.UNREACHABLE);
     }
 
     @Test
     void injectsTaggedGtidsOnlyIfThePrimarySupportsTags() {
-        String tagged = "* version=%s\ndb1 gtid=1-1000\n+ db2 gtid=1-990," + DB2 + ":backup:5";
-        assertThat(steps(plan(tagged.formatted("8.4.6"), new InjectErrant(key("db2"), 9))))
-                .containsExactly("db1: commit an empty transaction as " + DB2 + ":backup:5");
-        assertThat(code(plan(tagged.formatted("8.0.31"), new InjectErrant(key("db2"), 9))))
+        String topologyTemplate = "* version=%s\ndb1 gtid=1-1000\n+ db2 gtid=1-990," + DB2_UUID + ":backup:5";
+        assertThat(steps(plan(topologyTemplate.formatted("8.4.6"), new InjectErrant(key("db2"), 9))))
+                .containsExactly("db1: commit an empty transaction as " + DB2_UUID + ":backup:5");
+        assertThat(refusalCode(plan(topologyTemplate.formatted("8.0.31"), new InjectErrant(key("db2"), 9))))
                 .isEqualTo(RefusalCode.NO_GTID);
     }
 
     @Test
     void refusesToLocatePurgedErrantTransactions() {
         assertThat(new LocateErrantGtids(key("db2"))
-                        .errantGtids(context(ERRANT))
+                        .errantGtids(context(ERRANT_TOPOLOGY))
                         .value())
-                .contains(OracleGtidSet.parse(DB2 + ":1-3"));
+                .contains(OracleGtidSet.parse(DB2_UUID + ":1-3"));
         assertThat(new LocateErrantGtids(key("db2"))
-                        .errantGtids(context(ERRANT + " purged=db2:1-2"))
+                        .errantGtids(context(ERRANT_TOPOLOGY + " purged=db2:1-2"))
                         .refusal())
                 .hasValueSatisfying(refusal -> assertThat(refusal.code()).isEqualTo(RefusalCode.PURGED));
     }
@@ -151,34 +154,36 @@ class GtidOperationsTest {
     void locatesBinlogsByTheirPreviousGtids() {
         List<GtidLogLocator.LogStart> logs = List.of(
                 new GtidLogLocator.LogStart("bin.1", OracleGtidSet.parse("")),
-                new GtidLogLocator.LogStart("bin.2", OracleGtidSet.parse(DB2 + ":1-2")),
-                new GtidLogLocator.LogStart("bin.3", OracleGtidSet.parse(DB2 + ":1-2")),
-                new GtidLogLocator.LogStart("bin.4", OracleGtidSet.parse(DB2 + ":1-5")));
-        assertThat(GtidLogLocator.locate(logs, OracleGtidSet.parse(DB2 + ":2-5")))
+                new GtidLogLocator.LogStart("bin.2", OracleGtidSet.parse(DB2_UUID + ":1-2")),
+                new GtidLogLocator.LogStart("bin.3", OracleGtidSet.parse(DB2_UUID + ":1-2")),
+                new GtidLogLocator.LogStart("bin.4", OracleGtidSet.parse(DB2_UUID + ":1-5")));
+        assertThat(GtidLogLocator.locate(logs, OracleGtidSet.parse(DB2_UUID + ":2-5")))
                 .containsExactly("bin.1", "bin.3");
-        assertThat(GtidLogLocator.locate(logs, OracleGtidSet.parse(DB2 + ":6"))).containsExactly("bin.4");
-        assertThat(GtidLogLocator.locate(List.of(), OracleGtidSet.parse(DB2 + ":6")))
+        assertThat(GtidLogLocator.locate(logs, OracleGtidSet.parse(DB2_UUID + ":6")))
+                .containsExactly("bin.4");
+        assertThat(GtidLogLocator.locate(List.of(), OracleGtidSet.parse(DB2_UUID + ":6")))
                 .isEmpty();
     }
 
     @Test
     void enablesGtidOnlyIfBothServersSupportIt() {
-        String off = "* gtid-mode=ON\ndb1 no-gtid\n+ db2 no-gtid";
-        assertThat(steps(plan(off, new EnableGtid(key("db2")))))
+        String filePositionTopology = "* gtid-mode=ON\ndb1 no-gtid\n+ db2 no-gtid";
+        assertThat(steps(plan(filePositionTopology, new EnableGtid(key("db2")))))
                 .containsExactly(
                         "db2: stop replication",
                         "db2: replicate from db1:3306, by GTID",
                         "db2: start replication",
                         "db2: verify replication (at most 10 s)");
-        assertThat(code(plan("db1\n+ db2", new EnableGtid(key("db2"))))).isEqualTo(RefusalCode.WRONG_STATE);
-        assertThat(code(plan("db1 no-gtid\n+ db2 no-gtid", new EnableGtid(key("db2")))))
+        assertThat(refusalCode(plan("db1\n+ db2", new EnableGtid(key("db2"))))).isEqualTo(RefusalCode.WRONG_STATE);
+        assertThat(refusalCode(plan("db1 no-gtid\n+ db2 no-gtid", new EnableGtid(key("db2")))))
                 .isEqualTo(RefusalCode.NO_GTID);
     }
 
     @Test
     void refusesToEnableGtidIfTheSourcePurgedMissingTransactions() {
-        String purged = "* gtid-mode=ON\ndb1 no-gtid gtid=1-1000 purged=1-500\n+ db2 no-gtid gtid=1-400";
-        assertThat(code(plan(purged, new EnableGtid(key("db2"))))).isEqualTo(RefusalCode.PURGED);
+        String purgedTopology = "* gtid-mode=ON\ndb1 no-gtid gtid=1-1000 purged=1-500\n+ db2 no-gtid gtid=1-400";
+        assertThat(refusalCode(plan(purgedTopology, new EnableGtid(key("db2")))))
+                .isEqualTo(RefusalCode.PURGED);
     }
 
     @Test
@@ -188,7 +193,7 @@ class GtidOperationsTest {
                         "db2: stop replication",
                         "db2: read replication position",
                         "db2: replicate from db1:3306 starting at the executed position of db2:3306");
-        assertThat(code(plan("db1\n+ db2 no-gtid", new DisableGtid(key("db2")))))
+        assertThat(refusalCode(plan("db1\n+ db2 no-gtid", new DisableGtid(key("db2")))))
                 .isEqualTo(RefusalCode.WRONG_STATE);
     }
 }

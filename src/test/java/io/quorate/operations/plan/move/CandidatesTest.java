@@ -16,22 +16,22 @@ class CandidatesTest {
     private static final List<String> NAMES = List.of("i710", "i720", "i730", "i810", "i820", "i830");
 
     /** @param overrides keywords for single servers, such as {@code i730:format=ROW|i720:rule=must_not} */
-    private static Candidates candidates(String common, String overrides) {
-        StringBuilder drawing = new StringBuilder("* no-gtid " + common + "\ndb1 primary\n");
+    private static Candidates candidates(String commonKeywords, String overrides) {
+        StringBuilder topologyText = new StringBuilder("* no-gtid " + commonKeywords + "\ndb1 primary\n");
         for (String name : NAMES) {
-            drawing.append("+ ").append(name).append(" exec=bin.000001:").append(name.substring(1));
+            topologyText.append("+ ").append(name).append(" exec=bin.000001:").append(name.substring(1));
             for (String override : overrides.split("\\|", -1)) {
                 if (override.startsWith(name + ":")) {
-                    drawing.append(' ').append(override.substring(name.length() + 1));
+                    topologyText.append(' ').append(override.substring(name.length() + 1));
                 }
             }
-            drawing.append('\n');
+            topologyText.append('\n');
         }
-        return Candidates.of(PlanFixtures.of(drawing.toString()), key("db1"));
+        return Candidates.of(PlanFixtures.context(topologyText.toString()), key("db1"));
     }
 
-    private static String best(String common, String overrides) {
-        return candidates(common, overrides)
+    private static String best(String commonKeywords, String overrides) {
+        return candidates(commonKeywords, overrides)
                 .best()
                 .map(Instance::key)
                 .map(InstanceKey::host)
@@ -39,7 +39,7 @@ class CandidatesTest {
     }
 
     @Test
-    void theMostAdvancedIsFirst() {
+    void ranksTheMostAdvancedReplicaFirst() {
         assertThat(candidates("", "").ranked())
                 .extracting(InstanceKey::host)
                 .containsExactly("i830", "i820", "i810", "i730", "i720", "i710");
@@ -54,31 +54,35 @@ class CandidatesTest {
             a preferred replica ranks first             ; ''           ; i720:rule=prefer                         ; i720 ; i830
             no log_replica_updates ranks last           ; ''           ; i710:no-log-updates                      ; i720 ; i710
             """)
-    void ranksReplicasAtTheSamePosition(String why, String common, String overrides, String first, String last) {
-        StringBuilder drawing = new StringBuilder("* no-gtid exec=bin.000001:500 " + common + "\ndb1 primary\n");
+    void ranksReplicasAtTheSamePosition(
+            String description, String commonKeywords, String overrides, String first, String last) {
+        StringBuilder topologyText =
+                new StringBuilder("* no-gtid exec=bin.000001:500 " + commonKeywords + "\ndb1 primary\n");
         for (String name : NAMES) {
-            drawing.append("+ ").append(name);
+            topologyText.append("+ ").append(name);
             if (overrides.startsWith(name + ":")) {
-                drawing.append(' ').append(overrides.substring(name.length() + 1));
+                topologyText.append(' ').append(overrides.substring(name.length() + 1));
             }
-            drawing.append('\n');
+            topologyText.append('\n');
         }
-        assertThat(Candidates.of(PlanFixtures.of(drawing.toString()), key("db1"))
+        assertThat(Candidates.of(PlanFixtures.context(topologyText.toString()), key("db1"))
                         .ranked())
                 .extracting(InstanceKey::host)
-                .as(why)
+                .as(description)
                 .startsWith(first)
                 .endsWith(last);
     }
 
     @ParameterizedTest
     @CsvSource({"dc=far", "delay=1h", "filtered", "waits-for=lock", "errant=1", "stopped", "tag=incomplete-data"})
-    void regroupAndTheCandidateQuerySkipTheSameReplicasAsAFailover(String flaw) {
-        String drawing = "db1 primary\n+ db2 " + flaw + "\n+ db3\n+ db4";
+    void regroupAndTheCandidateQuerySkipTheSameReplicasAsAFailover(String disqualifyingKeyword) {
+        String topologyText = "db1 primary\n+ db2 " + disqualifyingKeyword + "\n+ db3\n+ db4";
 
-        assertThat(Candidates.of(PlanFixtures.of(drawing), key("db1")).best().map(Instance::key))
+        assertThat(Candidates.of(PlanFixtures.context(topologyText), key("db1"))
+                        .best()
+                        .map(Instance::key))
                 .contains(key("db3"));
-        assertThat(PlanFixtures.ready(new Regroup(key("db1")), drawing)
+        assertThat(PlanFixtures.ready(new Regroup(key("db1")), topologyText)
                         .prediction()
                         .chosen())
                 .contains(key("db3"));
@@ -86,11 +90,12 @@ class CandidatesTest {
 
     @Test
     void errantTransactionsDoNotCountAsProgress() {
-        assertThat(Candidates.of(PlanFixtures.of("""
+        assertThat(Candidates.of(PlanFixtures.context("""
                         db1 primary gtid=1-900
                         + db2 gtid=1-900 errant=7
                         + db3 gtid=1-900
-                        """), key("db1")).ranked()).containsExactly(key("db3"), key("db2"));
+                        """), key("db1")).ranked())
+                .containsExactly(key("db3"), key("db2"));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -103,7 +108,8 @@ class CandidatesTest {
             picks none without log_replica_updates  ; no-log-updates   ; ''                                       ; nobody
             allows ROW format if most use it        ; format=ROW       ; i730:format=STATEMENT                    ; i830
             """)
-    void choosesTheMostAdvancedEligibleReplica(String why, String common, String overrides, String expected) {
-        assertThat(best(common, overrides)).as(why).isEqualTo(expected);
+    void choosesTheMostAdvancedEligibleReplica(
+            String description, String commonKeywords, String overrides, String expected) {
+        assertThat(best(commonKeywords, overrides)).as(description).isEqualTo(expected);
     }
 }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class CloneRejoinTest {
 
-    private static final String QUARANTINED = """
+    private static final String TOPOLOGY = """
             db2 primary gtid=1-905
             + db3 gtid=1-905
             + db4 gtid=1-905
@@ -23,7 +23,7 @@ class CloneRejoinTest {
 
     @Test
     void clonesAReplicaOfTheSuccessorAndThenRejoins() {
-        assertThat(planText(cloneRejoin, QUARANTINED)).isEqualTo("""
+        assertThat(planText(cloneRejoin, TOPOLOGY)).isEqualTo("""
                 1. Replace all data of db1:3306
                    db1:3306: check that db3:3306 can be a clone donor, installing the clone plugin if it is missing
                    db1:3306: DELETE ALL ITS DATA, clone db3:3306, and restart
@@ -47,15 +47,15 @@ class CloneRejoinTest {
     /** A clone can take hours, and a locked server cannot be failed over. */
     @Test
     void theCloneDonorIsNotLocked() {
-        assertThat(cloneRejoin.scope(Topologies.parse(QUARANTINED)).changed()).containsExactly(key("db1"));
+        assertThat(cloneRejoin.scope(Topologies.parse(TOPOLOGY)).changed()).containsExactly(key("db1"));
     }
 
     @Test
     void warnsOfTheDataThatWillBeLost() {
-        assertThat(ready(cloneRejoin, QUARANTINED).prediction().risks())
+        assertThat(ready(cloneRejoin, TOPOLOGY).prediction().risks())
                 .contains("ALL DATA on db1:3306 is permanently deleted")
                 .anySatisfy(risk -> assertThat(risk).contains(":906-907", "export-transactions db1:3306"));
-        assertThat(ready(cloneRejoin, QUARANTINED.replace("1-907", "1-900"))
+        assertThat(ready(cloneRejoin, TOPOLOGY.replace("1-907", "1-900"))
                         .prediction()
                         .risks())
                 .contains("it has no errant transactions; rejoin without --clone may be enough");
@@ -63,56 +63,56 @@ class CloneRejoinTest {
 
     @Test
     void skipsDelayedStoppedAndIncompatibleDonors() {
-        assertThat(planText(cloneRejoin, QUARANTINED.replace("+ db3", "+ db3 delay=1h")))
+        assertThat(planText(cloneRejoin, TOPOLOGY.replace("+ db3", "+ db3 delay=1h")))
                 .contains("clone db4:3306");
-        assertThat(planText(cloneRejoin, QUARANTINED.replace("+ db3", "+ db3 stopped")))
+        assertThat(planText(cloneRejoin, TOPOLOGY.replace("+ db3", "+ db3 stopped")))
                 .contains("clone db4:3306");
-        assertThat(planText(cloneRejoin, QUARANTINED.replace("+ db3", "+ db3 version=8.0.30")))
+        assertThat(planText(cloneRejoin, TOPOLOGY.replace("+ db3", "+ db3 version=8.0.30")))
                 .contains("clone db4:3306");
     }
 
     @Test
     void clonesTheSuccessorAsALastResortIfAnAccountIsKnown() {
-        String alone = """
+        String topologyWithoutReplicas = """
                 db2 primary gtid=1-905
                 db1 gtid=1-907 read-only
                 """;
-        assertThat(planText(cloneRejoin, alone))
+        assertThat(planText(cloneRejoin, topologyWithoutReplicas))
                 .contains("clone db2:3306")
                 .contains("set the replication account from the credentials on the server");
-        assertThat(refusal(cloneRejoin, alone.replace("primary", "primary no-credentials")))
+        assertThat(refusal(cloneRejoin, topologyWithoutReplicas.replace("primary", "primary no-credentials")))
                 .startsWith("nobody: db2:3306 has no running replica whose replication account");
     }
 
     @Test
     void refusesAWritableServer() {
-        assertThat(refusal(cloneRejoin, QUARANTINED.replace(" read-only", "")))
+        assertThat(refusal(cloneRejoin, TOPOLOGY.replace(" read-only", "")))
                 .isEqualTo("wrong-state: db1:3306 is writable, and all its data would be deleted");
     }
 
     @Test
     void refusesAServerWithReplicas() {
-        assertThat(refusal(cloneRejoin, QUARANTINED + "+ db5 gtid=1-907\n"))
+        assertThat(refusal(cloneRejoin, TOPOLOGY + "+ db5 gtid=1-907\n"))
                 .isEqualTo("wrong-state: [db5:3306] replicate from db1:3306 and would lose their source");
     }
 
     @Test
     void refusesAServerThatReplicates() {
-        assertThat(refusal(new Rejoin(key("db3"), key("db2"), true), QUARANTINED))
+        assertThat(refusal(new Rejoin(key("db3"), key("db2"), true), TOPOLOGY))
                 .isEqualTo("wrong-state: db3:3306 replicates from db2:3306");
     }
 
     @Test
     void refusesASuccessorThatIsNeitherWritableNorReplicating() {
-        assertThat(refusal(cloneRejoin, QUARANTINED.replace("db2 primary", "db2 read-only")))
+        assertThat(refusal(cloneRejoin, TOPOLOGY.replace("db2 primary", "db2 read-only")))
                 .startsWith("wrong-state: db2:3306 is neither writable nor replicating");
     }
 
     @Test
     void requiresCloneCompatibleVersions() {
-        assertThat(refusal(cloneRejoin, "* version=8.0.16\n" + QUARANTINED))
+        assertThat(refusal(cloneRejoin, "* version=8.0.16\n" + TOPOLOGY))
                 .startsWith("nobody: no clone donor is available for db1:3306: cloning needs MySQL 8.0.17 or later");
-        assertThat(refusal(cloneRejoin, QUARANTINED.replace("db1", "db1 version=8.0.32")))
+        assertThat(refusal(cloneRejoin, TOPOLOGY.replace("db1", "db1 version=8.0.32")))
                 .contains("8.0.32 cannot clone 8.0.31");
         assertThat(CloneRejoin.versionMismatch(version("8.0.41"), version("8.0.37")))
                 .isEmpty();

@@ -13,41 +13,44 @@ import org.junit.jupiter.api.Test;
 /** Moves in a replication group of db1 and db2 that has asynchronous replicas. */
 class GroupMovesTest {
 
-    private static final String GROUP = """
+    private static final String GROUP_TOPOLOGY = """
             db1 group=g
             + db2 group=g
               + db3
             + db4
             """;
 
-    private static Map<?, ?> moves(Operation operation) {
-        return ready(operation, GROUP).prediction().sources();
+    private static Map<?, ?> predictedSources(Operation operation) {
+        return ready(operation, GROUP_TOPOLOGY).prediction().sources();
     }
 
     @Test
     void refusesToMoveAGroupSecondary() {
-        String follows = "group-member: db2:3306 is a secondary of a replication group and follows its primary";
-        assertThat(refusal(new Relocate(key("db2"), key("db4")), GROUP)).isEqualTo(follows);
-        assertThat(refusal(new TakeSource(key("db3")), GROUP)).isEqualTo(follows);
-        assertThat(refusal(new MakeCoPrimary(key("db3")), GROUP)).isEqualTo(follows);
+        String expectedRefusal = "group-member: db2:3306 is a secondary of a replication group and follows its primary";
+        assertThat(refusal(new Relocate(key("db2"), key("db4")), GROUP_TOPOLOGY))
+                .isEqualTo(expectedRefusal);
+        assertThat(refusal(new TakeSource(key("db3")), GROUP_TOPOLOGY)).isEqualTo(expectedRefusal);
+        assertThat(refusal(new MakeCoPrimary(key("db3")), GROUP_TOPOLOGY)).isEqualTo(expectedRefusal);
     }
 
     @Test
     void movingUpFromASecondaryTargetsTheGroupPrimary() {
-        Map<?, ?> below = Map.of(key("db3"), Optional.of(key("db1")));
-        assertThat(moves(new MoveUp(key("db3")))).isEqualTo(below);
-        assertThat(moves(new MoveReplicasUp(key("db2"), ""))).isEqualTo(below);
-        assertThat(moves(new RelocateReplicas(key("db2"), key("db1"), ""))).isEqualTo(below);
+        Map<?, ?> expectedSources = Map.of(key("db3"), Optional.of(key("db1")));
+        assertThat(predictedSources(new MoveUp(key("db3")))).isEqualTo(expectedSources);
+        assertThat(predictedSources(new MoveReplicasUp(key("db2"), ""))).isEqualTo(expectedSources);
+        assertThat(predictedSources(new RelocateReplicas(key("db2"), key("db1"), "")))
+                .isEqualTo(expectedSources);
     }
 
     @Test
     void bulkMovesExcludeGroupMembers() {
-        assertThat(moves(new RelocateReplicas(key("db1"), key("db3"), "")))
+        assertThat(predictedSources(new RelocateReplicas(key("db1"), key("db3"), "")))
                 .isEqualTo(Map.of(key("db4"), Optional.of(key("db3"))));
-        assertThat(ready(new RelocateReplicas(key("db1"), key("db3"), ""), GROUP)
+        assertThat(ready(new RelocateReplicas(key("db1"), key("db3"), ""), GROUP_TOPOLOGY)
                         .prediction()
                         .skipped())
                 .isEmpty();
-        assertThat(ready(new Regroup(key("db1")), GROUP).prediction().skipped()).isEmpty();
+        assertThat(ready(new Regroup(key("db1")), GROUP_TOPOLOGY).prediction().skipped())
+                .isEmpty();
     }
 }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** Moves by Pseudo-GTID matching. */
 class MatchTest {
 
-    private static final String COUSINS = """
+    private static final String TOPOLOGY = """
             * no-gtid pseudo-gtid
             db1 primary
             + db2
@@ -31,23 +31,23 @@ class MatchTest {
     private static final PseudoGtidSettings PSEUDO_GTID =
             new PseudoGtidSettings(PseudoGtidPattern.ofSubstring("_pseudo_gtid_", "asc:"), List.of(), 10_000);
 
-    private static PlanningResult plan(Operation operation, String drawing) {
+    private static PlanningResult plan(Operation operation, String topologyText) {
         return operation.plan(new PlanContext(
-                Topologies.parse(drawing),
+                Topologies.parse(topologyText),
                 OperationPolicy.DEFAULTS
                         .withRanking(FailoverRanking.of(OperationPolicy.DEFAULTS))
                         .withPseudoGtid(PSEUDO_GTID),
                 Topologies.NOW));
     }
 
-    private static PlanningResult.Ready ready(Operation operation, String drawing) {
-        return plan(operation, drawing).fold(ready -> ready, refusal -> {
+    private static PlanningResult.Ready ready(Operation operation, String topologyText) {
+        return plan(operation, topologyText).fold(ready -> ready, refusal -> {
             throw new AssertionError("refused: " + refusal.message());
         });
     }
 
-    private static String refusal(Operation operation, String drawing) {
-        return plan(operation, drawing)
+    private static String refusal(Operation operation, String topologyText) {
+        return plan(operation, topologyText)
                 .fold(
                         ready -> {
                             throw new AssertionError("expected a refusal, but got this plan:\n" + ready.plan());
@@ -56,8 +56,8 @@ class MatchTest {
     }
 
     @Test
-    void theLogsAreComparedBeforeTheReplicaIsStoppedAndTheSourceIsLeftAlone() {
-        PlanningResult.Ready ready = ready(new Match(key("db4"), key("db3")), COUSINS);
+    void comparesLogsBeforeStoppingTheReplicaAndDoesNotChangeTheSource() {
+        PlanningResult.Ready ready = ready(new Match(key("db4"), key("db3")), TOPOLOGY);
         assertThat(ready.plan().toString()).isEqualTo("""
                 1. Place db4:3306 below db3:3306
                    db4:3306: compare its log with that of db3:3306 from the last Pseudo-GTID entry
@@ -76,21 +76,21 @@ class MatchTest {
 
     @Test
     void relocateUsesPseudoGtidWhereAvailable() {
-        assertThat(ready(new Relocate(key("db4"), key("db3")), COUSINS).plan().toString())
+        assertThat(ready(new Relocate(key("db4"), key("db3")), TOPOLOGY).plan().toString())
                 .contains("from the last Pseudo-GTID entry");
-        assertThat(refusal(new Relocate(key("db4"), key("db3")), COUSINS.replace("pseudo-gtid", "")))
+        assertThat(refusal(new Relocate(key("db4"), key("db3")), TOPOLOGY.replace("pseudo-gtid", "")))
                 .startsWith("too-complex");
-        PlanningResult.Ready many = ready(new RelocateReplicas(key("db2"), key("db3"), ""), COUSINS);
-        assertThat(many.prediction().sources()).containsOnlyKeys(key("db4"));
-        assertThat(ready(new TakeSiblings(key("db2")), COUSINS).prediction().sources())
+        PlanningResult.Ready bulkRelocation = ready(new RelocateReplicas(key("db2"), key("db3"), ""), TOPOLOGY);
+        assertThat(bulkRelocation.prediction().sources()).containsOnlyKeys(key("db4"));
+        assertThat(ready(new TakeSiblings(key("db2")), TOPOLOGY).prediction().sources())
                 .containsOnly(Map.entry(key("db3"), Optional.of(key("db2"))));
     }
 
     @Test
     void refusesToMatchAGtidReplica() {
-        assertThat(refusal(new Match(key("db4"), key("db3")), COUSINS.replace("no-gtid", "")))
+        assertThat(refusal(new Match(key("db4"), key("db3")), TOPOLOGY.replace("no-gtid", "")))
                 .startsWith("wrong-state: db4:3306 replicates by GTID");
-        assertThat(PlanFixtures.refusal(new Match(key("db4"), key("db3")), COUSINS.replace("no-gtid", "")))
+        assertThat(PlanFixtures.refusal(new Match(key("db4"), key("db3")), TOPOLOGY.replace("no-gtid", "")))
                 .as("a GTID replica is refused even without a Pseudo-GTID pattern")
                 .startsWith("wrong-state: db4:3306 replicates by GTID");
     }
@@ -98,13 +98,13 @@ class MatchTest {
     @Test
     void refusesToMatchWithoutAPseudoGtidPattern() {
         Operation match = new Match(key("db4"), key("db3"));
-        assertThat(PlanFixtures.refusal(match, COUSINS)).startsWith("no-markers: PseudoGTIDPattern is empty");
+        assertThat(PlanFixtures.refusal(match, TOPOLOGY)).startsWith("no-markers: PseudoGTIDPattern is empty");
     }
 
     @Test
     void matchesByRelayLogsWithoutLogReplicaUpdates() {
-        String drawing = COUSINS.replace("+ db4", "+ db4 no-log-updates");
-        assertThat(ready(new Match(key("db4"), key("db3")), drawing)
+        String topologyText = TOPOLOGY.replace("+ db4", "+ db4 no-log-updates");
+        assertThat(ready(new Match(key("db4"), key("db3")), topologyText)
                         .prediction()
                         .risks())
                 .containsExactly(
@@ -113,8 +113,8 @@ class MatchTest {
 
     @Test
     void appliesRelayLogsFirstWhenTheSourceIsDead() {
-        String drawing = COUSINS.replace("+ db2", "+ db2 timeout");
-        assertThat(ready(new MatchUp(key("db4")), drawing).plan().toString())
+        String topologyText = TOPOLOGY.replace("+ db2", "+ db2 timeout");
+        assertThat(ready(new MatchUp(key("db4")), topologyText).plan().toString())
                 .contains(
                         "db4:3306: wait until its relay logs are applied (at most 10 s)\n   db4:3306: stop replication")
                 .contains("replicate from db1:3306 starting at the position of db4:3306 in the binary log of db1:3306");
@@ -122,38 +122,39 @@ class MatchTest {
 
     @Test
     void aStoppedReplicaStaysStopped() {
-        String drawing = COUSINS.replace("+ db4", "+ db4 stopped");
-        PlanningResult.Ready ready = ready(new Rematch(key("db4")), drawing);
+        String topologyText = TOPOLOGY.replace("+ db4", "+ db4 stopped");
+        PlanningResult.Ready ready = ready(new Rematch(key("db4")), topologyText);
         assertThat(ready.plan().toString()).doesNotContain(": start ").doesNotContain("verify replication");
         assertThat(ready.prediction().risks()).contains("db4:3306 is stopped and stays stopped");
     }
 
     @Test
-    void aServerInMaintenanceGetsNoReplicas() {
-        String drawing = COUSINS.replace("+ db3", "+ db3 maintenance");
-        assertThat(refusal(new Match(key("db4"), key("db3")), drawing))
+    void refusesATargetThatIsInMaintenance() {
+        String topologyText = TOPOLOGY.replace("+ db3", "+ db3 maintenance");
+        assertThat(refusal(new Match(key("db4"), key("db3")), topologyText))
                 .startsWith("locked: db3:3306 is in maintenance");
     }
 
     @Test
     void matchesSeveralReplicasIndividually() {
-        PlanningResult.Ready up = ready(new MatchReplicasUp(key("db2"), ""), COUSINS.replace("+ db5", "+ db5 timeout"));
-        assertThat(up.prediction().sources()).containsOnly(Map.entry(key("db4"), Optional.of(key("db1"))));
-        assertThat(up.prediction().chosen()).contains(key("db1"));
-        PlanningResult.Ready below = ready(new MatchReplicas(key("db1"), key("db2"), ""), COUSINS);
-        assertThat(below.prediction().sources()).containsOnly(Map.entry(key("db3"), Optional.of(key("db2"))));
+        PlanningResult.Ready matchUp =
+                ready(new MatchReplicasUp(key("db2"), ""), TOPOLOGY.replace("+ db5", "+ db5 timeout"));
+        assertThat(matchUp.prediction().sources()).containsOnly(Map.entry(key("db4"), Optional.of(key("db1"))));
+        assertThat(matchUp.prediction().chosen()).contains(key("db1"));
+        PlanningResult.Ready matchBelow = ready(new MatchReplicas(key("db1"), key("db2"), ""), TOPOLOGY);
+        assertThat(matchBelow.prediction().sources()).containsOnly(Map.entry(key("db3"), Optional.of(key("db2"))));
     }
 
     @Test
-    void aReplicaTakesOverFromADeadSourceAboveIt() {
-        String dead = """
+    void aReplicaReplacesItsDeadIntermediateSource() {
+        String deadSourceTopology = """
                 * no-gtid pseudo-gtid
                 db1 primary
                 + db2 timeout
                   + db3
                   + db4
                 """;
-        PlanningResult.Ready ready = ready(new MakeLocalSource(key("db3")), dead);
+        PlanningResult.Ready ready = ready(new MakeLocalSource(key("db3")), deadSourceTopology);
         assertThat(ready.prediction().sources())
                 .containsOnly(
                         Map.entry(key("db3"), Optional.of(key("db1"))), Map.entry(key("db4"), Optional.of(key("db3"))));
@@ -161,23 +162,25 @@ class MatchTest {
 
     @Test
     void regroupsBelowTheMostAdvancedReplica() {
-        String dead = """
+        String deadSourceTopology = """
                 * no-gtid pseudo-gtid
                 db1 primary timeout
                 + db2 exec=bin.000003:500
                 + db3 exec=bin.000003:700
                 + db4 exec=bin.000003:600
                 """;
-        PlanningResult.Ready ready = ready(new RegroupByMatching(key("db1")), dead);
+        PlanningResult.Ready ready = ready(new RegroupByMatching(key("db1")), deadSourceTopology);
         assertThat(ready.prediction().chosen()).contains(key("db3"));
         assertThat(ready.prediction().sources()).containsOnlyKeys(key("db2"), key("db4"));
-        assertThat(ready(new Regroup(key("db1")), dead).prediction().sources())
+        assertThat(ready(new Regroup(key("db1")), deadSourceTopology)
+                        .prediction()
+                        .sources())
                 .containsOnlyKeys(key("db2"), key("db4"));
     }
 
     @Test
     void regroupsReplicasOfBinlogServersToo() {
-        String dead = """
+        String deadSourceTopology = """
                 * no-gtid pseudo-gtid
                 db1 primary timeout
                 + db2 exec=bin.000003:500
@@ -186,10 +189,11 @@ class MatchTest {
                   + db4 exec=bin.000003:600
                 """;
         RegroupByMatching regroup = new RegroupByMatching(key("db1"));
-        PlanningResult.Ready ready = ready(regroup, dead);
+        PlanningResult.Ready ready = ready(regroup, deadSourceTopology);
         assertThat(ready.prediction().chosen()).contains(key("db3"));
         assertThat(ready.prediction().sources()).containsOnlyKeys(key("db2"), key("db4"));
         assertThat(ready.prediction().skipped()).isEmpty();
-        assertThat(regroup.scope(Topologies.parse(dead)).changed()).containsExactly(key("db2"), key("db3"), key("db4"));
+        assertThat(regroup.scope(Topologies.parse(deadSourceTopology)).changed())
+                .containsExactly(key("db2"), key("db3"), key("db4"));
     }
 }

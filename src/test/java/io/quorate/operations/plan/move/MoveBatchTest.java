@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** Operations on several replicas at once. */
 class MoveBatchTest {
 
-    private static final String MIXED = """
+    private static final String TOPOLOGY = """
             db1 primary
             + db2 gtid=1-900
             + db3 gtid=1-900
@@ -26,7 +26,7 @@ class MoveBatchTest {
 
     @Test
     void movesReplicasIndividuallyAndReportsSkippedReplicas() {
-        PlanningResult.Ready ready = ready(relocation, MIXED);
+        PlanningResult.Ready ready = ready(relocation, TOPOLOGY);
         assertThat(ready.prediction().sources()).containsOnlyKeys(key("db3"), key("db5"));
         assertThat(ready.prediction().skipped()).containsOnlyKeys(key("db4"));
         assertThat(ready.plan().stages().get(0).maxConcurrency()).isEqualTo(5);
@@ -34,11 +34,11 @@ class MoveBatchTest {
 
     @Test
     void movesOnlyReplicasThatMatchThePattern() {
-        assertThat(ready(new RelocateReplicas(key("db1"), key("db2"), "db[34]"), MIXED)
+        assertThat(ready(new RelocateReplicas(key("db1"), key("db2"), "db[34]"), TOPOLOGY)
                         .prediction()
                         .sources())
                 .containsOnlyKeys(key("db3"));
-        assertThat(refusal(new RelocateReplicas(key("db1"), key("db2"), "db[3"), MIXED))
+        assertThat(refusal(new RelocateReplicas(key("db1"), key("db2"), "db[3"), TOPOLOGY))
                 .startsWith("bad-argument: pattern 'db[3' is not a valid regular expression");
     }
 
@@ -57,7 +57,7 @@ class MoveBatchTest {
 
     @Test
     void anEmptySelectionGivesAnEmptyPlan() {
-        assertThat(ready(new RelocateReplicas(key("db3"), key("db2"), ""), MIXED)
+        assertThat(ready(new RelocateReplicas(key("db3"), key("db2"), ""), TOPOLOGY)
                         .plan()
                         .isEmpty())
                 .isTrue();
@@ -115,23 +115,23 @@ class MoveBatchTest {
 
     @Test
     void takeSiblingsMovesSiblingsBelowTheReplica() {
-        TakeSiblings siblings = new TakeSiblings(key("db2"));
-        assertThat(ready(siblings, MIXED).prediction().sources()).containsOnlyKeys(key("db3"), key("db5"));
-        assertThat(siblings.scope(Topologies.parse(MIXED)).changed())
+        TakeSiblings takeSiblings = new TakeSiblings(key("db2"));
+        assertThat(ready(takeSiblings, TOPOLOGY).prediction().sources()).containsOnlyKeys(key("db3"), key("db5"));
+        assertThat(takeSiblings.scope(Topologies.parse(TOPOLOGY)).changed())
                 .containsExactly(key("db3"), key("db4"), key("db5"));
     }
 
     @Test
     void takeSourceSwapsAReplicaWithItsSource() {
         TakeSource swap = new TakeSource(key("db6"));
-        String drawing = """
+        String topologyText = """
                 db1 primary
                 + db5 gtid=1-900
                   + db6 gtid=1-900
                 """;
-        assertThat(ready(swap, drawing).prediction().sources().toString())
+        assertThat(ready(swap, topologyText).prediction().sources().toString())
                 .isEqualTo("{db5:3306=Optional[db6:3306], db6:3306=Optional[db1:3306]}");
-        assertThat(refusal(new TakeSource(key("db5")), drawing))
+        assertThat(refusal(new TakeSource(key("db5")), topologyText))
                 .startsWith("not-a-replica: db1:3306, the source of db5");
     }
 
@@ -150,7 +150,7 @@ class MoveBatchTest {
 
     @Test
     void makePrimaryRequiresADeadPrimaryAndTheMostAdvancedReplica() {
-        assertThat(refusal(new MakePrimary(key("db2")), MIXED))
+        assertThat(refusal(new MakePrimary(key("db2")), TOPOLOGY))
                 .isEqualTo("wrong-state: db1:3306 is reachable and is still the primary");
         assertThat(planText(new MakePrimary(key("db2")), """
                 db1 primary timeout
@@ -170,13 +170,13 @@ class MoveBatchTest {
 
     @Test
     void detachesAndReattachesToTheSameSource() {
-        assertThat(planText(new Detach(key("db2")), MIXED)).contains("detach it from db1:3306");
+        assertThat(planText(new Detach(key("db2")), TOPOLOGY)).contains("detach it from db1:3306");
         assertThat(planText(new Reattach(key("db2")), """
                 db1 primary
                 + db2 detached gtid=1-900
                 """))
                 .contains("replicate from db1:3306, by GTID")
                 .contains("start replication");
-        assertThat(refusal(new Reattach(key("db2")), MIXED)).startsWith("wrong-state: db2:3306 is not detached");
+        assertThat(refusal(new Reattach(key("db2")), TOPOLOGY)).startsWith("wrong-state: db2:3306 is not detached");
     }
 }

@@ -26,27 +26,27 @@ class MoveEquivalentTest {
 
     private final MoveEquivalent move = new MoveEquivalent(key("db3"), key("db2"));
 
-    private String planned(String drawing, String uuid) {
-        Topology topology = Topologies.parse(drawing);
-        String same = uuid.isEmpty()
+    private String planTextOrRefusalCode(String topologyText, String uuidOverride) {
+        Topology topology = Topologies.parse(topologyText);
+        String recordedUuid = uuidOverride.isEmpty()
                 ? topology.member(key("db2"))
                         .flatMap(member -> member.instance())
                         .map(Instance::serverUuid)
                         .orElseThrow()
-                : uuid;
-        EquivalentCoordinates known =
-                (server, at) -> server.equals(key("db1")) && at.equals(BinlogCoordinates.binary("bin.000009", 500))
-                        ? List.of(new ServerCoordinates(key("db2"), same, BinlogCoordinates.binary("own.000003", 600)))
-                        : List.of();
+                : uuidOverride;
+        EquivalentCoordinates equivalents = (server, coordinates) -> server.equals(key("db1"))
+                        && coordinates.equals(BinlogCoordinates.binary("bin.000009", 500))
+                ? List.of(new ServerCoordinates(key("db2"), recordedUuid, BinlogCoordinates.binary("own.000003", 600)))
+                : List.of();
         PlanningResult planningResult =
-                move.plan(new PlanContext(topology, OperationPolicy.DEFAULTS, Topologies.NOW, known));
+                move.plan(new PlanContext(topology, OperationPolicy.DEFAULTS, Topologies.NOW, equivalents));
         return planningResult.fold(
                 ready -> ready.plan().toString(), refusal -> refusal.code().apiName());
     }
 
     @Test
     void aStoppedReplicaMovesToTheEquivalentCoordinates() {
-        assertThat(planned(STOPPED_REPLICA, ""))
+        assertThat(planTextOrRefusalCode(STOPPED_REPLICA, ""))
                 .contains("db3:3306: replicate from db2:3306 starting at own.000003:600")
                 .doesNotContain("start replication");
     }
@@ -59,9 +59,9 @@ class MoveEquivalentTest {
 
     @Test
     void ignoresCoordinatesOfAReplacedOrResetServer() {
-        assertThat(planned(STOPPED_REPLICA, "11111111-2222-3333-4444-555555555555"))
+        assertThat(planTextOrRefusalCode(STOPPED_REPLICA, "11111111-2222-3333-4444-555555555555"))
                 .isEqualTo("too-complex");
-        assertThat(planned(STOPPED_REPLICA.replace("own.000003:700", "own.000001:200"), ""))
+        assertThat(planTextOrRefusalCode(STOPPED_REPLICA.replace("own.000003:700", "own.000001:200"), ""))
                 .isEqualTo("too-complex");
     }
 
@@ -73,12 +73,13 @@ class MoveEquivalentTest {
 
     @Test
     void refusesARunningReplica() {
-        assertThat(planned(STOPPED_REPLICA.replace(" stopped", ""), "")).isEqualTo("wrong-state");
+        assertThat(planTextOrRefusalCode(STOPPED_REPLICA.replace(" stopped", ""), ""))
+                .isEqualTo("wrong-state");
     }
 
     @Test
     void acceptsAReplicaThatAppliedEverythingFromALostSource() {
-        assertThat(planned(STOPPED_REPLICA.replace(" stopped", " io-connecting"), ""))
+        assertThat(planTextOrRefusalCode(STOPPED_REPLICA.replace(" stopped", " io-connecting"), ""))
                 .contains("start replication");
     }
 }

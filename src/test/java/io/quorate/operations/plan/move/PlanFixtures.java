@@ -17,31 +17,31 @@ final class PlanFixtures {
         return Topologies.key(name);
     }
 
-    static PlanContext of(String drawing) {
+    static PlanContext context(String topologyText) {
         return new PlanContext(
-                Topologies.parse(drawing),
+                Topologies.parse(topologyText),
                 OperationPolicy.DEFAULTS.withRanking(FailoverRanking.of(OperationPolicy.DEFAULTS)),
                 Topologies.NOW);
     }
 
-    static PlanningResult plan(Operation operation, String drawing) {
-        return operation.plan(of(drawing));
+    static PlanningResult plan(Operation operation, String topologyText) {
+        return operation.plan(context(topologyText));
     }
 
     /** The plan as a dry run prints it. */
-    static String planText(Operation operation, String drawing) {
-        return ready(operation, drawing).plan().toString();
+    static String planText(Operation operation, String topologyText) {
+        return ready(operation, topologyText).plan().toString();
     }
 
-    static PlanningResult.Ready ready(Operation operation, String drawing) {
-        return plan(operation, drawing).fold(ready -> ready, refusal -> {
+    static PlanningResult.Ready ready(Operation operation, String topologyText) {
+        return plan(operation, topologyText).fold(ready -> ready, refusal -> {
             throw new AssertionError("refused: " + refusal.message());
         });
     }
 
     /** Returns the refusal's code and reason, and fails if the operation is not refused. */
-    static String refusal(Operation operation, String drawing) {
-        return plan(operation, drawing)
+    static String refusal(Operation operation, String topologyText) {
+        return plan(operation, topologyText)
                 .fold(
                         ready -> {
                             throw new AssertionError("expected a refusal, but got this plan:\n" + ready.plan());

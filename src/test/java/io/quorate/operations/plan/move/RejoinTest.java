@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class RejoinTest {
 
-    private static final String RETURNED = """
+    private static final String TOPOLOGY = """
             db2 primary gtid=1-905
             + db3 gtid=1-905
             db1 gtid=1-900 read-only
@@ -26,7 +26,7 @@ class RejoinTest {
 
     @Test
     void setsReadOnlyAndComparesGtidsBeforeAttaching() {
-        assertThat(planText(rejoin, RETURNED)).isEqualTo("""
+        assertThat(planText(rejoin, TOPOLOGY)).isEqualTo("""
                 1. Place db1:3306 below db2:3306
                    db1:3306: make it read-only
                    db1:3306: stop replication
@@ -40,18 +40,18 @@ class RejoinTest {
                 2. Check that db1:3306 receives all transactions
                    db1:3306: compare its transactions with those of db2:3306 (at most 10 s)
                 """);
-        assertThat(ready(rejoin, RETURNED).prediction().risks()).isEmpty();
+        assertThat(ready(rejoin, TOPOLOGY).prediction().risks()).isEmpty();
     }
 
     @Test
     void changesOnlyTheRejoiningServerAndProbesAccountDonors() {
-        assertThat(rejoin.scope(Topologies.parse(RETURNED)).changed()).containsExactly(key("db1"));
-        assertThat(rejoin.scope(Topologies.parse(RETURNED)).probed()).contains(key("db2"), key("db3"));
+        assertThat(rejoin.scope(Topologies.parse(TOPOLOGY)).changed()).containsExactly(key("db1"));
+        assertThat(rejoin.scope(Topologies.parse(TOPOLOGY)).probed()).contains(key("db2"), key("db3"));
     }
 
     @Test
     void refusesErrantTransactionsAndSuggestsExportingThem() {
-        PlanningResult plan = PlanFixtures.plan(rejoin, RETURNED.replace("1-900", "1-907"));
+        PlanningResult plan = PlanFixtures.plan(rejoin, TOPOLOGY.replace("1-900", "1-907"));
         PlanningResult.Refusal refusal = plan.fold(
                 ready -> {
                     throw new AssertionError("expected a refusal, but got this plan:\n" + ready.plan());
@@ -67,14 +67,17 @@ class RejoinTest {
     }
 
     @Test
-    void aServerWithTheIdentityOfAnotherReplicaIsRefused() {
-        String sameId = RETURNED.replace("+ db3", "+ db3 server-id=77").replace("db1 ", "db1 server-id=77 ");
-        assertThat(refusal(rejoin, sameId)).startsWith("cannot-replicate").contains("db3:3306", "server_id 77");
+    void refusesAServerWithTheServerIdOrUuidOfAnotherReplica() {
+        String duplicateServerIdTopology =
+                TOPOLOGY.replace("+ db3", "+ db3 server-id=77").replace("db1 ", "db1 server-id=77 ");
+        assertThat(refusal(rejoin, duplicateServerIdTopology))
+                .startsWith("cannot-replicate")
+                .contains("db3:3306", "server_id 77");
         String uuid = "uuid=11111111-2222-3333-4444-555555555555 ";
-        assertThat(refusal(rejoin, RETURNED.replace("+ db3 ", "+ db3 " + uuid).replace("db1 ", "db1 " + uuid)))
+        assertThat(refusal(rejoin, TOPOLOGY.replace("+ db3 ", "+ db3 " + uuid).replace("db1 ", "db1 " + uuid)))
                 .startsWith("cannot-replicate")
                 .contains("db3:3306", "server_uuid");
-        assertThat(ready(rejoin, sameId.replace("+ db3", "+ db4 gtid=1-905\n+ db3 timeout"))
+        assertThat(ready(rejoin, duplicateServerIdTopology.replace("+ db3", "+ db4 gtid=1-905\n+ db3 timeout"))
                         .plan()
                         .isEmpty())
                 .isFalse();
@@ -82,23 +85,23 @@ class RejoinTest {
 
     @Test
     void aMariaDbServerWhosePositionIsPastAGapIsRefused() {
-        String returned = """
+        String topologyText = """
                 * mariadb
                 db2 primary gtid=0-1-900,0-2-950
                 + db3 gtid=0-1-900,0-2-950
                 db1 gtid=0-1-5,0-2-920 read-only
                 """;
-        assertThat(refusal(rejoin, returned)).startsWith("cannot-replicate").endsWith("0-1-900");
+        assertThat(refusal(rejoin, topologyText)).startsWith("cannot-replicate").endsWith("0-1-900");
     }
 
     @Test
     void refusesAServerThatAlreadyReplicates() {
-        assertThat(refusal(new Rejoin(key("db3"), key("db2")), RETURNED))
+        assertThat(refusal(new Rejoin(key("db3"), key("db2")), TOPOLOGY))
                 .isEqualTo("wrong-state: db3:3306 replicates from db2:3306");
     }
 
     @Test
-    void aReplicaThatLostItsSourceMayRejoinAsWell() {
+    void rejoinsAReplicaWhoseSourceIsUnreachable() {
         assertThat(planText(new Rejoin(key("db3"), key("db2")), """
                 db2 primary gtid=1-905
                 db1 gtid=1-900 timeout
@@ -148,7 +151,7 @@ class RejoinTest {
 
     @Test
     void refusesWhenTheSuccessorPurgedMissingTransactions() {
-        assertThat(refusal(rejoin, RETURNED.replace("gtid=1-905\n+", "gtid=1-905 purged=1-902\n+")))
+        assertThat(refusal(rejoin, TOPOLOGY.replace("gtid=1-905\n+", "gtid=1-905 purged=1-902\n+")))
                 .startsWith("purged: ");
     }
 
@@ -158,35 +161,35 @@ class RejoinTest {
      */
     @Test
     void onMariaDbTheSuccessorsBinlogStateMustContainTheServersWrites() {
-        String returned = """
+        String topologyText = """
                 * mariadb
                 db2 primary gtid=0-1-900,0-2-950
                 + db3 gtid=0-1-900,0-2-950
                 db1 gtid=0-1-900 read-only
                 """;
-        assertThat(planText(rejoin, returned))
+        assertThat(planText(rejoin, topologyText))
                 .contains("db1:3306: add the GTIDs in its binary log to gtid_slave_pos")
                 .contains("db1:3306: replicate from db2:3306, by GTID");
-        assertThat(refusal(rejoin, returned.replace("db1 gtid=0-1-900", "db1 gtid=0-1-907")))
+        assertThat(refusal(rejoin, topologyText.replace("db1 gtid=0-1-900", "db1 gtid=0-1-907")))
                 .startsWith("own-transactions: db1:3306 has executed up to 0-1-907, and the binary log of db2:3306");
-        assertThat(refusal(rejoin, returned.replace("gtid=0-1-900,0-2-950", "gtid=0-2-950")))
+        assertThat(refusal(rejoin, topologyText.replace("gtid=0-1-900,0-2-950", "gtid=0-2-950")))
                 .startsWith("own-transactions: ");
     }
 
     @Test
     void refusesAServerWithoutGtids() {
-        assertThat(refusal(rejoin, RETURNED.replace("db1 gtid=1-900", "db1 gtid-mode=OFF")))
+        assertThat(refusal(rejoin, TOPOLOGY.replace("db1 gtid=1-900", "db1 gtid-mode=OFF")))
                 .startsWith("no-gtid: ");
     }
 
     @Test
     void disablesEventsAndSwitchesSemiSyncToTheReplicaSide() {
-        String drawing = """
+        String topologyText = """
    db2 primary gtid=1-905 semi-sync-source
    + db3 gtid=1-905
    db1 gtid=1-900 read-only semi-sync-source runs-event=job
    """;
-        assertThat(ready(rejoin, drawing)
+        assertThat(ready(rejoin, topologyText)
                         .plan()
                         .stages()
                         .get(0)
@@ -203,7 +206,7 @@ class RejoinTest {
     }
 
     @Test
-    void transactionsThatOnlyADelayedRelayLogHoldsAreNotDiscarded() {
+    void refusesIfADelayedReplicasRelayLogHoldsTheOnlyCopyOfTransactions() {
         assertThat(refusal(
                         rejoin,
                         "db2 primary gtid=1-905\ndb0 refused\n+ db1 io-error delay=1h gtid=1-100 retrieved=1-907"))

@@ -24,16 +24,16 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class RelayLogLossCheckTest {
 
-    private static final String MYSQL = """
+    private static final String MYSQL_TOPOLOGY = """
             db1 primary gtid=1-920 %s
             + db2 gtid=1-900 retrieved=1-920 %s
             """;
-    private static final String MARIADB = """
+    private static final String MARIADB_TOPOLOGY = """
             * mariadb
             db1 primary gtid=0-1-920 %s
             + db2 gtid=0-1-900 retrieved=0-1-920 %s
             """;
-    private static final List<Operation> CHANGES_OF_SOURCE = List.of(
+    private static final List<Operation> SOURCE_CHANGES = List.of(
             new Relocate(key("db2"), key("db3")), new Repoint(key("db2"), Optional.empty()), new Detach(key("db2")));
 
     @ParameterizedTest
@@ -44,15 +44,15 @@ class RelayLogLossCheckTest {
         "unreachable, 1-920, 1-900, false",
         "'', 1-900, 1-900, false"
     })
-    void onlyTheLastCopyOfATransactionPreventsAChangeOfSource(
-            String primary, String applied, String onSibling, boolean isRefused) {
-        String drawing = """
+    void refusesASourceChangeOnlyIfTheRelayLogHoldsTheLastCopyOfATransaction(
+            String primaryState, String executedOnReplica, String executedOnSibling, boolean isRefused) {
+        String topologyText = """
                 db1 primary gtid=1-910 %s
                 + db2 gtid=%s retrieved=1-920
                 + db3 gtid=%s
-                """.formatted(primary, applied, onSibling);
-        for (Operation operation : CHANGES_OF_SOURCE) {
-            assertThat(refusalOf(operation, drawing))
+                """.formatted(primaryState, executedOnReplica, executedOnSibling);
+        for (Operation operation : SOURCE_CHANGES) {
+            assertThat(refusalOf(operation, topologyText))
                     .as(operation.name())
                     .isEqualTo(isRefused ? Optional.of(RefusalCode.OWN_TRANSACTIONS) : Optional.empty());
         }
@@ -64,33 +64,34 @@ class RelayLogLossCheckTest {
         Operation stopNicely = new StopReplicaNicely(replica, Duration.ofMinutes(1));
         Operation disableSemiSync = new SwitchSemiSync(replica, Side.REPLICA, false);
         return List.of(
-                Arguments.of(removeDelay, MARIADB, "delay=1h", true),
-                Arguments.of(removeDelay, MYSQL, "delay=1h io-stopped", true),
-                Arguments.of(removeDelay, MYSQL, "delay=1h", false),
-                Arguments.of(new SkipQuery(replica), MARIADB, "sql-error", true),
-                Arguments.of(new SkipQuery(replica), MYSQL, "sql-error", false),
-                Arguments.of(stopNicely, MARIADB, "sql-stopped", true),
-                Arguments.of(stopNicely, MARIADB, "", false),
-                Arguments.of(stopNicely, MYSQL, "sql-stopped", false),
-                Arguments.of(disableSemiSync, MARIADB, "semi-sync-replica sql-stopped", true),
-                Arguments.of(disableSemiSync, MARIADB, "semi-sync-replica", false),
-                Arguments.of(new DisableGtid(replica), MYSQL, "", true),
-                Arguments.of(new StartReplica(replica, true), MARIADB, "", true),
-                Arguments.of(new StartReplica(replica, false), MARIADB, "stopped", true),
-                Arguments.of(new StartReplica(replica, false), MARIADB, "sql-stopped", false),
-                Arguments.of(new StartReplica(replica, true), MYSQL, "", false));
+                Arguments.of(removeDelay, MARIADB_TOPOLOGY, "delay=1h", true),
+                Arguments.of(removeDelay, MYSQL_TOPOLOGY, "delay=1h io-stopped", true),
+                Arguments.of(removeDelay, MYSQL_TOPOLOGY, "delay=1h", false),
+                Arguments.of(new SkipQuery(replica), MARIADB_TOPOLOGY, "sql-error", true),
+                Arguments.of(new SkipQuery(replica), MYSQL_TOPOLOGY, "sql-error", false),
+                Arguments.of(stopNicely, MARIADB_TOPOLOGY, "sql-stopped", true),
+                Arguments.of(stopNicely, MARIADB_TOPOLOGY, "", false),
+                Arguments.of(stopNicely, MYSQL_TOPOLOGY, "sql-stopped", false),
+                Arguments.of(disableSemiSync, MARIADB_TOPOLOGY, "semi-sync-replica sql-stopped", true),
+                Arguments.of(disableSemiSync, MARIADB_TOPOLOGY, "semi-sync-replica", false),
+                Arguments.of(new DisableGtid(replica), MYSQL_TOPOLOGY, "", true),
+                Arguments.of(new StartReplica(replica, true), MARIADB_TOPOLOGY, "", true),
+                Arguments.of(new StartReplica(replica, false), MARIADB_TOPOLOGY, "stopped", true),
+                Arguments.of(new StartReplica(replica, false), MARIADB_TOPOLOGY, "sql-stopped", false),
+                Arguments.of(new StartReplica(replica, true), MYSQL_TOPOLOGY, "", false));
     }
 
     @ParameterizedTest
     @MethodSource("operationsOnOneReplica")
     void anOperationThatDeletesTheRelayLogsIsRefusedOnlyIfTheyHoldTheLastCopy(
-            Operation operation, String cluster, String replicaState, boolean deletesRelayLogs) {
-        assertThat(refusalOf(operation, cluster.formatted("unreachable", replicaState)))
+            Operation operation, String topologyTemplate, String replicaState, boolean deletesRelayLogs) {
+        assertThat(refusalOf(operation, topologyTemplate.formatted("unreachable", replicaState)))
                 .isEqualTo(deletesRelayLogs ? Optional.of(RefusalCode.OWN_TRANSACTIONS) : Optional.empty());
-        assertThat(refusalOf(operation, cluster.formatted("", replicaState))).isEmpty();
+        assertThat(refusalOf(operation, topologyTemplate.formatted("", replicaState)))
+                .isEmpty();
     }
 
-    private static Optional<RefusalCode> refusalOf(Operation operation, String drawing) {
-        return plan(operation, drawing).fold(ready -> Optional.empty(), refusal -> Optional.of(refusal.code()));
+    private static Optional<RefusalCode> refusalOf(Operation operation, String topologyText) {
+        return plan(operation, topologyText).fold(ready -> Optional.empty(), refusal -> Optional.of(refusal.code()));
     }
 }

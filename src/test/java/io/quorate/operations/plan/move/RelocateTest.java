@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class RelocateTest {
 
-    private static final String FLAT = """
+    private static final String TOPOLOGY = """
             db1 primary
             + db2 gtid=1-900
             + db3 gtid=1-905
@@ -23,7 +23,7 @@ class RelocateTest {
 
     @Test
     void movesByGtidWithoutChangingTheNewSource() {
-        assertThat(planText(move, FLAT)).isEqualTo("""
+        assertThat(planText(move, TOPOLOGY)).isEqualTo("""
                 1. Place db2:3306 below db3:3306
                    db2:3306: stop replication
                    db2:3306: replicate from db3:3306, by GTID
@@ -33,9 +33,9 @@ class RelocateTest {
                    if that fails, db2:3306: replicate from db1:3306, by GTID
                    if that fails, db2:3306: start replication
                 """);
-        assertThat(ready(move, FLAT).prediction().sources())
+        assertThat(ready(move, TOPOLOGY).prediction().sources())
                 .containsOnly(Map.entry(key("db2"), Optional.of(key("db3"))));
-        assertThat(move.scope(Topologies.parse(FLAT)).changed()).containsExactly(key("db2"));
+        assertThat(move.scope(Topologies.parse(TOPOLOGY)).changed()).containsExactly(key("db2"));
     }
 
     @Test
@@ -48,7 +48,7 @@ class RelocateTest {
     }
 
     @Test
-    void onlyTheThreadThatRanIsStartedAgain() {
+    void restartsOnlyTheThreadThatWasRunning() {
         assertThat(planText(move, """
                 db1 primary
                 + db2 gtid=1-900 io-stopped
@@ -80,15 +80,15 @@ class RelocateTest {
 
     @Test
     void movesToABinlogServerViaItsSource() {
-        String drawing = """
+        String topologyText = """
                 * no-gtid
                 db1 primary
                 + db2
                   + db3
                 + relay maxscale
                 """;
-        Relocate toRelay = new Relocate(key("db3"), key("relay"));
-        assertThat(planText(toRelay, drawing)).contains("""
+        Relocate moveToBinlogServer = new Relocate(key("db3"), key("relay"));
+        assertThat(planText(moveToBinlogServer, topologyText)).contains("""
                    db3:3306: replicate from db1:3306 starting at the executed position of db2:3306
                 """).contains("""
                 . Continue from relay:3306, which relays the binary log of db1:3306
@@ -100,9 +100,10 @@ class RelocateTest {
                    if that fails, db3:3306: stop replication
                    if that fails, db3:3306: replicate from db1:3306 again, starting at the executed position of db3:3306
                 """);
-        assertThat(ready(toRelay, drawing).prediction().sources())
+        assertThat(ready(moveToBinlogServer, topologyText).prediction().sources())
                 .containsOnly(Map.entry(key("db3"), Optional.of(key("relay"))));
-        assertThat(toRelay.scope(Topologies.parse(drawing)).changed()).containsExactly(key("db2"), key("db3"));
+        assertThat(moveToBinlogServer.scope(Topologies.parse(topologyText)).changed())
+                .containsExactly(key("db2"), key("db3"));
     }
 
     @Test
@@ -121,14 +122,14 @@ class RelocateTest {
     }
 
     @Test
-    void withoutGtidSiblingsAreLinedUpByPosition() {
-        String drawing = """
+    void bringsSiblingsToTheSamePositionBeforeAMoveWithoutGtid() {
+        String topologyText = """
                 * no-gtid
                 db1 primary
                 + db2
                 + db3
                 """;
-        assertThat(planText(move, drawing)).isEqualTo("""
+        assertThat(planText(move, topologyText)).isEqualTo("""
                 1. Stop both
                    db2:3306: stop replication
                    db2:3306: read replication position
@@ -154,27 +155,27 @@ class RelocateTest {
                    db2:3306: start replication
                    db3:3306: start replication
                 """);
-        assertThat(move.scope(Topologies.parse(drawing)).changed()).containsExactly(key("db2"), key("db3"));
+        assertThat(move.scope(Topologies.parse(topologyText)).changed()).containsExactly(key("db2"), key("db3"));
     }
 
     @Test
     void withoutGtidMovesUpFromTheSourcesExecutedPosition() {
-        String drawing = """
+        String topologyText = """
                 * no-gtid
                 db1 primary
                 + db3
                   + db2
                 """;
-        Relocate up = new Relocate(key("db2"), key("db1"));
-        assertThat(planText(up, drawing))
+        Relocate moveUp = new Relocate(key("db2"), key("db1"));
+        assertThat(planText(moveUp, topologyText))
                 .contains("db2:3306: replicate up to the end of db3:3306's binary log")
                 .contains("db2:3306: replicate from db1:3306 starting at the executed position of db3:3306");
-        assertThat(up.scope(Topologies.parse(drawing)).changed()).containsExactly(key("db2"), key("db3"));
+        assertThat(moveUp.scope(Topologies.parse(topologyText)).changed()).containsExactly(key("db2"), key("db3"));
     }
 
     @Test
     void relocatingToTheCurrentSourceRepointsTheReplica() {
-        assertThat(planText(new Relocate(key("db2"), key("db1")), FLAT))
+        assertThat(planText(new Relocate(key("db2"), key("db1")), TOPOLOGY))
                 .startsWith("1. Point db2:3306 at db1:3306")
                 .contains("db2:3306: replicate from db1:3306, by GTID");
     }
@@ -200,7 +201,7 @@ class RelocateTest {
                     + db2
                 """))
                 .isEqualTo("ring: db2:3306 replicates from db3:3306, directly or through others");
-        assertThat(refusal(new Relocate(key("db2"), key("db2")), FLAT))
+        assertThat(refusal(new Relocate(key("db2"), key("db2")), TOPOLOGY))
                 .isEqualTo("ring: db2:3306 cannot replicate from itself");
     }
 
@@ -216,14 +217,14 @@ class RelocateTest {
 
     @Test
     void refusesUnknownOrUnreachableServersAndNonReplicas() {
-        assertThat(refusal(new Relocate(key("db2"), key("db9")), FLAT))
+        assertThat(refusal(new Relocate(key("db2"), key("db9")), TOPOLOGY))
                 .isEqualTo("unknown-server: db9:3306 is not known");
         assertThat(refusal(move, """
                 db1 primary
                 + db2
                 + db3 timeout
                 """)).startsWith("unreachable: db3:3306 is unreachable");
-        assertThat(refusal(new Relocate(key("db1"), key("db3")), FLAT))
+        assertThat(refusal(new Relocate(key("db1"), key("db3")), TOPOLOGY))
                 .isEqualTo("not-a-replica: db1:3306 is not a replica: it has no source");
     }
 
@@ -238,7 +239,7 @@ class RelocateTest {
     }
 
     @Test
-    void aMoveByPositionNeedsReplicasThatRunAndDoNotLag() {
+    void refusesAMoveByPositionIfAReplicaIsStoppedOrLags() {
         assertThat(refusal(move, """
                 * no-gtid
                 db1 primary
@@ -276,7 +277,7 @@ class RelocateTest {
                 .asString()
                 .startsWith("db3:3306 has errant transactions, and db2:3306 will execute them too: ")
                 .endsWith(":7");
-        assertThat(ready(move, FLAT).prediction().risks()).isEmpty();
+        assertThat(ready(move, TOPOLOGY).prediction().risks()).isEmpty();
     }
 
     @Test

@@ -25,7 +25,7 @@ class EventMatcherTest {
             @`x`=_utf8mb4 X'4142' COLLATE utf8mb4_bin          | @`x`=_utf8mb4 0x4142 COLLATE utf8mb4_bin
             insert into t values ('/* xid=1 */ table_id: 7')   | insert into t values ('/* xid=1 */ table_id: 7')
             """)
-    void normalizesServerSpecificEventText(String text, String wanted) {
-        assertThat(EventMatcher.normalizedText(event(text))).isEqualTo(wanted);
+    void normalizesServerSpecificEventText(String text, String expected) {
+        assertThat(EventMatcher.normalizedText(event(text))).isEqualTo(expected);
     }
 }

@@ -24,12 +24,12 @@ class LogComparisonTest {
         List<LoggedEvent> events = new ArrayList<>();
         long position = 100;
         for (String line : lines) {
-            boolean hasServer = line.startsWith("@");
-            long server = hasServer ? Long.parseLong(line.substring(1, line.indexOf(' '))) : 1;
-            String rest = hasServer ? line.substring(line.indexOf(' ') + 1) : line;
+            boolean hasServerId = line.startsWith("@");
+            long serverId = hasServerId ? Long.parseLong(line.substring(1, line.indexOf(' '))) : 1;
+            String rest = hasServerId ? line.substring(line.indexOf(' ') + 1) : line;
             String type = rest.substring(0, rest.indexOf(' '));
             events.add(new LoggedEvent(
-                    BinlogCoordinates.binary(file, position), type, server, rest.substring(type.length() + 1), 0));
+                    BinlogCoordinates.binary(file, position), type, serverId, rest.substring(type.length() + 1), 0));
             position += 10;
         }
         return events;
@@ -60,11 +60,13 @@ class LogComparisonTest {
         return comparison.advance();
     }
 
-    private static final String[] START = {"Query " + PSEUDO_GTID_ENTRY};
+    private static final String[] LOG_START = {"Query " + PSEUDO_GTID_ENTRY};
 
     @Test
     void matchesAtTheEventAfterTheLastSharedEvent() {
-        assertThat(compare(log("r.1", lines(START, row(1), row(2))), log("d.7", lines(START, row(8), row(9), row(10)))))
+        assertThat(compare(
+                        log("r.1", lines(LOG_START, row(1), row(2))),
+                        log("d.7", lines(LOG_START, row(8), row(9), row(10)))))
                 .isEqualTo(State.FOUND);
         assertThat(comparison.coordinates()).contains(BinlogCoordinates.binary("d.7", 100 + 11 * 10));
         assertThat(comparison.matchedCount()).isEqualTo(9);
@@ -72,7 +74,7 @@ class LogComparisonTest {
 
     @Test
     void matchesAtTheEndOfTheTargetLogWhenBothLogsEnd() {
-        assertThat(compare(log("r.1", lines(START, row(1))), log("d.7", lines(START, row(1)))))
+        assertThat(compare(log("r.1", lines(LOG_START, row(1))), log("d.7", lines(LOG_START, row(1)))))
                 .isEqualTo(State.NEEDS_TARGET_EVENTS);
         comparison.endTargetLog(BinlogCoordinates.binary("d.7", 4711));
         assertThat(comparison.advance()).isEqualTo(State.FOUND);
@@ -82,7 +84,7 @@ class LogComparisonTest {
     @Test
     void newTargetEventsInvalidateAnEarlierLogEnd() {
         comparison.endTargetLog(BinlogCoordinates.binary("d.7", 4711));
-        assertThat(compare(log("r.1", lines(START, row(1))), log("d.7", lines(START, row(1)))))
+        assertThat(compare(log("r.1", lines(LOG_START, row(1))), log("d.7", lines(LOG_START, row(1)))))
                 .isEqualTo(State.NEEDS_TARGET_EVENTS);
         comparison.addTargetEvents(log("d.8", "Format_desc Server ver: 8"));
         assertThat(comparison.advance()).isEqualTo(State.FOUND);
@@ -91,24 +93,26 @@ class LogComparisonTest {
 
     @Test
     void ignoresRotationAndHeaderEvents() {
-        String[] rotated = {"Rotate bin.000002;pos=4", "Format_desc Server ver: 8.0.31", "Previous_gtids "};
+        String[] rotationEvents = {"Rotate bin.000002;pos=4", "Format_desc Server ver: 8.0.31", "Previous_gtids "};
         assertThat(compare(
-                        log("r.1", lines(START, row(1), rotated, row(2))),
-                        log("d.7", lines(START, rotated, row(1), row(2), new String[] {"Stop "}))))
+                        log("r.1", lines(LOG_START, row(1), rotationEvents, row(2))),
+                        log("d.7", lines(LOG_START, rotationEvents, row(1), row(2), new String[] {"Stop "}))))
                 .isEqualTo(State.FOUND);
     }
 
     @Test
     void needsMoreTargetEventsWhenTheReplicaIsAhead() {
-        assertThat(compare(log("r.1", lines(START, row(1), row(2))), log("d.7", lines(START, row(1)))))
+        assertThat(compare(log("r.1", lines(LOG_START, row(1), row(2))), log("d.7", lines(LOG_START, row(1)))))
                 .isEqualTo(State.NEEDS_TARGET_EVENTS);
         assertThat(comparison.pendingReplicaEvent().map(LoggedEvent::text)).contains("BEGIN");
     }
 
     @Test
     void reportsBothEventsWhenTheReplicaHasAnErrantRow() {
-        String[] local = {"@9 Query BEGIN", "@9 Table_map table_id: 5 (app.entries)"};
-        assertThat(compare(log("r.1", lines(START, row(1), local)), log("d.7", lines(START, row(1), row(2)))))
+        String[] errantEvents = {"@9 Query BEGIN", "@9 Table_map table_id: 5 (app.entries)"};
+        assertThat(compare(
+                        log("r.1", lines(LOG_START, row(1), errantEvents)),
+                        log("d.7", lines(LOG_START, row(1), row(2)))))
                 .isEqualTo(State.DIFFERENT);
         assertThat(comparison.difference().orElseThrow())
                 .isEqualTo("after 5 matching events: the replica has r.1:160 Query 'BEGIN' of server 9, the target"
@@ -133,33 +137,37 @@ class LogComparisonTest {
 
     @Test
     void refusesALogThatEndsInsideATransaction() {
-        assertThat(compare(log("r.1", "Query " + PSEUDO_GTID_ENTRY, "Query BEGIN"), log("d.1", lines(START, row(1)))))
+        assertThat(compare(
+                        log("r.1", "Query " + PSEUDO_GTID_ENTRY, "Query BEGIN"), log("d.1", lines(LOG_START, row(1)))))
                 .isEqualTo(State.DIFFERENT);
         assertThat(comparison.difference()).contains("its log ends inside a transaction");
     }
 
     @Test
-    void theSameStatementManyTimesIsCountedExactly() {
+    void findsTheExactPositionAmongIdenticalStatements() {
         long seed = TestSeed.get();
         Random random = new Random(seed);
         for (int i = 0; i < 50; i++) {
-            int executed = random.nextInt(40);
-            int more = random.nextInt(5);
-            LogComparison many = new LogComparison(new EventMatcher(List.of()));
-            List<LoggedEvent> targetEvents = log("d.1", repeated(executed + more));
-            feedInPieces(many, log("r.1", repeated(executed)), targetEvents, random);
+            int executedRows = random.nextInt(40);
+            int extraTargetRows = random.nextInt(5);
+            LogComparison repeatedComparison = new LogComparison(new EventMatcher(List.of()));
+            List<LoggedEvent> targetEvents = log("d.1", repeatedRows(executedRows + extraTargetRows));
+            feedInPieces(repeatedComparison, log("r.1", repeatedRows(executedRows)), targetEvents, random);
             BinlogCoordinates end = BinlogCoordinates.binary("d.1", 100 + targetEvents.size() * 10L);
-            BinlogCoordinates wanted =
-                    more == 0 ? end : targetEvents.get(1 + executed * 5).coordinates();
-            assertThat(many.coordinates())
-                    .as("seed %d, round %d, %d rows executed and %d more on the target", seed, i, executed, more)
-                    .contains(wanted);
+            BinlogCoordinates expected = extraTargetRows == 0
+                    ? end
+                    : targetEvents.get(1 + executedRows * 5).coordinates();
+            assertThat(repeatedComparison.coordinates())
+                    .as(
+                            "seed %d, round %d, %d rows executed and %d more on the target",
+                            seed, i, executedRows, extraTargetRows)
+                    .contains(expected);
         }
     }
 
-    private static String[] repeated(int times) {
+    private static String[] repeatedRows(int times) {
         String[][] parts = new String[times + 1][];
-        parts[0] = START;
+        parts[0] = LOG_START;
         for (int i = 1; i <= times; i++) {
             parts[i] = row(1);
         }
@@ -191,10 +199,10 @@ class LogComparisonTest {
 
     @Test
     void skipsIgnoredEventsInBothLogs() {
-        String[] beat = {"Query update heartbeat"};
+        String[] heartbeat = {"Query update heartbeat"};
         assertThat(compare(
-                        log("r.1", lines(START, beat, row(1), beat)),
-                        log("d.7", lines(START, row(1), beat, beat, row(2)))))
+                        log("r.1", lines(LOG_START, heartbeat, row(1), heartbeat)),
+                        log("d.7", lines(LOG_START, row(1), heartbeat, heartbeat, row(2)))))
                 .isEqualTo(State.FOUND);
         // The replica has already executed the target's first heartbeat, so it resumes at the second.
         assertThat(comparison.coordinates()).contains(BinlogCoordinates.binary("d.7", 100 + 7 * 10));

@@ -9,29 +9,29 @@ import org.junit.jupiter.api.Test;
 
 class PseudoGtidTargetTest {
 
-    private static Optional<String> primary(String drawing) {
-        return PseudoGtidTarget.primary(Topologies.parse(drawing))
+    private static Optional<String> injectionTarget(String topologyText) {
+        return PseudoGtidTarget.primary(Topologies.parse(topologyText))
                 .map(Instance::key)
                 .map(key -> key.host());
     }
 
     @Test
     void injectsOnlyIfAReplicaUsesFileAndPosition() {
-        assertThat(primary("db1 primary\n+ db2\n+ db3 no-gtid")).contains("db1");
-        assertThat(primary("db1 primary\n+ db2\n+ db3")).isEmpty();
-        assertThat(primary("db1 primary no-gtid")).isEmpty();
+        assertThat(injectionTarget("db1 primary\n+ db2\n+ db3 no-gtid")).contains("db1");
+        assertThat(injectionTarget("db1 primary\n+ db2\n+ db3")).isEmpty();
+        assertThat(injectionTarget("db1 primary no-gtid")).isEmpty();
     }
 
     @Test
     void injectsOnlyOnAReachableWritablePrimaryWithABinlog() {
-        assertThat(primary("db1 primary timeout\n+ db2 no-gtid")).isEmpty();
-        assertThat(primary("db1 primary read-only\n+ db2 no-gtid")).isEmpty();
-        assertThat(primary("db1 primary no-binlog\n+ db2 no-gtid")).isEmpty();
+        assertThat(injectionTarget("db1 primary timeout\n+ db2 no-gtid")).isEmpty();
+        assertThat(injectionTarget("db1 primary read-only\n+ db2 no-gtid")).isEmpty();
+        assertThat(injectionTarget("db1 primary no-binlog\n+ db2 no-gtid")).isEmpty();
     }
 
     @Test
     void injectsOnTheWritableCoPrimary() {
-        assertThat(primary("db1 primary no-gtid co-primary=db2 read-only\n+ db2 no-gtid writable"))
+        assertThat(injectionTarget("db1 primary no-gtid co-primary=db2 read-only\n+ db2 no-gtid writable"))
                 .contains("db2");
     }
 }

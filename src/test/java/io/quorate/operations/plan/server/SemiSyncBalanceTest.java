@@ -18,12 +18,12 @@ class SemiSyncBalanceTest {
         return new Candidate(new InstanceKey(host, 3306), isOn, priority, PromotionRule.NEUTRAL);
     }
 
-    private static SemiSyncBalance balanceOf(boolean... on) {
-        List<Candidate> all = new ArrayList<>();
-        for (int i = 0; i < on.length; i++) {
-            all.add(candidate("db" + (i + 1), on[i], 10));
+    private static SemiSyncBalance balanceOf(boolean... semiSyncEnabled) {
+        List<Candidate> candidates = new ArrayList<>();
+        for (int i = 0; i < semiSyncEnabled.length; i++) {
+            candidates.add(candidate("db" + (i + 1), semiSyncEnabled[i], 10));
         }
-        return SemiSyncBalance.of(all);
+        return SemiSyncBalance.of(candidates);
     }
 
     private static Switch on(String host) {
@@ -36,10 +36,11 @@ class SemiSyncBalanceTest {
 
     @Test
     void exactModeEnablesExactlyTheRequiredReplicaCount() {
-        List<Candidate> all =
+        List<Candidate> candidates =
                 new ArrayList<>(balanceOf(true, false, true, false).eligible());
-        all.add(candidate("report", true, 0));
-        assertThat(SemiSyncBalance.of(all).switchesForExactly(2)).containsExactly(on("db2"), off("db3"), off("report"));
+        candidates.add(candidate("report", true, 0));
+        assertThat(SemiSyncBalance.of(candidates).switchesForExactly(2))
+                .containsExactly(on("db2"), off("db3"), off("report"));
     }
 
     @Test
@@ -61,35 +62,36 @@ class SemiSyncBalanceTest {
         assertThat(balanceOf(true, true).countSemiSyncReplicas(primary(1, 3))).isEqualTo(1);
     }
 
-    private static SemiSync primary(int clients, int waiting) {
-        return new SemiSync(true, true, true, Duration.ofHours(1), 1, true, clients, waiting, false, false, 0, false);
+    private static SemiSync primary(int clients, int waitingSessions) {
+        return new SemiSync(
+                true, true, true, Duration.ofHours(1), 1, true, clients, waitingSessions, false, false, 0, false);
     }
 
     @Test
-    void moreClientsThanNeededDoNotSwitchAnythingOn() {
+    void enablesNothingIfThePrimaryHasEnoughSemiSyncClients() {
         assertThat(balanceOf(false, false, true, true, true).switchesForAtLeast(1, 3))
                 .isEmpty();
         assertThat(balanceOf(false, false).switchesForAtLeast(1, 1)).isEmpty();
     }
 
     @Test
-    void aHigherPriorityComesFirstWhateverTheRules() {
-        List<Candidate> all = List.of(
+    void priorityTakesPrecedenceOverThePromotionRule() {
+        List<Candidate> candidates = List.of(
                 new Candidate(new InstanceKey("db1", 3306), false, 1, PromotionRule.PREFER),
                 new Candidate(new InstanceKey("db2", 3306), false, 3, PromotionRule.MUST_NOT),
                 new Candidate(new InstanceKey("db3", 3306), false, 2, PromotionRule.NEUTRAL));
-        assertThat(SemiSyncBalance.of(all).eligible())
+        assertThat(SemiSyncBalance.of(candidates).eligible())
                 .extracting(c -> c.key().host())
                 .containsExactly("db2", "db3", "db1");
     }
 
     @Test
     void equalPrioritiesAreOrderedByRuleThenName() {
-        List<Candidate> all = List.of(
+        List<Candidate> candidates = List.of(
                 candidate("db2", false, 5),
                 candidate("db1", false, 5),
                 new Candidate(new InstanceKey("db3", 3306), false, 5, PromotionRule.PREFER));
-        assertThat(SemiSyncBalance.of(all).eligible())
+        assertThat(SemiSyncBalance.of(candidates).eligible())
                 .extracting(c -> c.key().host())
                 .containsExactly("db3", "db1", "db2");
     }

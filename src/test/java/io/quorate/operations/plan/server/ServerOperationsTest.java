@@ -52,7 +52,7 @@ class ServerOperationsTest {
         return planningResult.fold(ready -> ready.prediction().risks(), refusal -> List.of("refused"));
     }
 
-    private static RefusalCode code(PlanningResult planningResult) {
+    private static RefusalCode refusalCode(PlanningResult planningResult) {
         return planningResult.fold(
                 ready -> {
                     throw new AssertionError("not refused: " + ready.plan());
@@ -60,7 +60,7 @@ class ServerOperationsTest {
                 PlanningResult.Refusal::code);
     }
 
-    private static OperationPolicy policy(SemiSyncRule rule, boolean withSuper) {
+    private static OperationPolicy policy(SemiSyncRule rule, boolean useSuperReadOnly) {
         OperationPolicy defaults = OperationPolicy.DEFAULTS;
         return new OperationPolicy(
                 defaults.compatibility(),
@@ -69,7 +69,7 @@ class ServerOperationsTest {
                 defaults.replicaTimeout(),
                 defaults.catchUpTimeout(),
                 rule,
-                withSuper,
+                useSuperReadOnly,
                 key -> false,
                 defaults.pseudoGtidSettings(),
                 ReplicaRanking.NONE,
@@ -79,9 +79,9 @@ class ServerOperationsTest {
     @Test
     void stopsOnlyAKnownReachableReplica() {
         assertThat(steps(plan("db1\n+ db2", new StopReplica(key("db2"))))).containsExactly("db2: stop replication");
-        assertThat(code(plan("db1\n+ db2", new StopReplica(key("db1"))))).isEqualTo(RefusalCode.NOT_A_REPLICA);
-        assertThat(code(plan("db1\n+ db2", new StopReplica(key("db9"))))).isEqualTo(RefusalCode.UNKNOWN_SERVER);
-        assertThat(code(plan("db1\n+ db2 unreachable", new StopReplica(key("db2")))))
+        assertThat(refusalCode(plan("db1\n+ db2", new StopReplica(key("db1"))))).isEqualTo(RefusalCode.NOT_A_REPLICA);
+        assertThat(refusalCode(plan("db1\n+ db2", new StopReplica(key("db9"))))).isEqualTo(RefusalCode.UNKNOWN_SERVER);
+        assertThat(refusalCode(plan("db1\n+ db2 unreachable", new StopReplica(key("db2")))))
                 .isEqualTo(RefusalCode.UNREACHABLE);
     }
 
@@ -130,14 +130,14 @@ class ServerOperationsTest {
 
     @Test
     void exactModeEnablesSemiSyncOnlyOnTheHighestPriorityReplicas() {
-        String full = "db1 semi-sync-source wait=1\n"
+        String otherReplicaRanksHigher = "db1 semi-sync-source wait=1\n"
                 + "+ db2 semi-sync-replica priority=9\n+ db3 stopped semi-sync-replica priority=5";
-        String lacking = "db1 semi-sync-source wait=1\n"
+        String startedReplicaRanksHigher = "db1 semi-sync-source wait=1\n"
                 + "+ db2 semi-sync-replica priority=3\n+ db3 stopped semi-sync-source priority=5";
         Operation start = new StartReplica(key("db3"), false);
-        assertThat(steps(plan(full, start, policy(SemiSyncRule.EXACT, false))))
+        assertThat(steps(plan(otherReplicaRanksHigher, start, policy(SemiSyncRule.EXACT, false))))
                 .contains("db3: disable semi-sync as replica");
-        assertThat(steps(plan(lacking, start, policy(SemiSyncRule.EXACT, false))))
+        assertThat(steps(plan(startedReplicaRanksHigher, start, policy(SemiSyncRule.EXACT, false))))
                 .contains("db3: enable semi-sync as replica")
                 .noneMatch(step -> step.startsWith("db2"));
     }
@@ -152,24 +152,24 @@ class ServerOperationsTest {
     }
 
     @Test
-    void aNiceStopWaitsForTheRelayLogs() {
-        Operation nice = new StopReplicaNicely(key("db2"), Duration.ofSeconds(60));
-        assertThat(steps(plan("db1\n+ db2", nice)))
+    void stopNicelyWaitsUntilTheRelayLogsAreApplied() {
+        Operation stopNicely = new StopReplicaNicely(key("db2"), Duration.ofSeconds(60));
+        assertThat(steps(plan("db1\n+ db2", stopNicely)))
                 .containsExactly(
                         "db2: stop the I/O thread",
                         "db2: wait until its relay logs are applied (at most 60 s)",
                         "db2: stop replication");
-        assertThat(steps(plan("db1\n+ db2 sql-stopped", nice))).contains("db2: start the SQL thread");
-        assertThat(steps(plan("db1\n+ db2 delay=1h", nice)))
+        assertThat(steps(plan("db1\n+ db2 sql-stopped", stopNicely))).contains("db2: start the SQL thread");
+        assertThat(steps(plan("db1\n+ db2 delay=1h", stopNicely)))
                 .containsExactly("db2: stop the I/O thread", "db2: stop replication");
-        assertThat(rollbackSteps(plan("db1\n+ db2", nice))).containsExactly("start replication");
+        assertThat(rollbackSteps(plan("db1\n+ db2", stopNicely))).containsExactly("start replication");
     }
 
     @Test
-    void refusesANiceStopAfterASqlThreadError() {
+    void refusesToStopNicelyAfterASqlThreadError() {
         PlanningResult planningResult =
                 plan("db1\n+ db2 sql-error", new StopReplicaNicely(key("db2"), Duration.ofSeconds(60)));
-        assertThat(code(planningResult)).isEqualTo(RefusalCode.WRONG_STATE);
+        assertThat(refusalCode(planningResult)).isEqualTo(RefusalCode.WRONG_STATE);
         assertThat(steps(planningResult)).singleElement().asString().contains("1062");
     }
 
@@ -194,8 +194,8 @@ class ServerOperationsTest {
                         "db2: verify replication (at most 10 s)");
         assertThat(steps(plan("db1\n+ db2 sql-error io-stopped", new SkipQuery(key("db2")))))
                 .containsExactly("db2: skip the transaction that fails with error 1062", "db2: start the SQL thread");
-        assertThat(code(plan("db1\n+ db2", new SkipQuery(key("db2"))))).isEqualTo(RefusalCode.WRONG_STATE);
-        assertThat(code(plan("db1\n+ db2 sql-stopped", new SkipQuery(key("db2")))))
+        assertThat(refusalCode(plan("db1\n+ db2", new SkipQuery(key("db2"))))).isEqualTo(RefusalCode.WRONG_STATE);
+        assertThat(refusalCode(plan("db1\n+ db2 sql-stopped", new SkipQuery(key("db2")))))
                 .isEqualTo(RefusalCode.WRONG_STATE);
     }
 
@@ -224,7 +224,7 @@ class ServerOperationsTest {
                         "db2: set the replication delay to 30 s",
                         "db2: start the I/O thread");
         assertThat(steps(plan("db1\n+ db2 delay=30s", delay))).isEmpty();
-        assertThat(code(plan("db1\n+ db2", new DelayReplication(key("db2"), Duration.ofSeconds(-1)))))
+        assertThat(refusalCode(plan("db1\n+ db2", new DelayReplication(key("db2"), Duration.ofSeconds(-1)))))
                 .isEqualTo(RefusalCode.BAD_ARGUMENT);
     }
 
@@ -262,7 +262,8 @@ class ServerOperationsTest {
     @Test
     void refusesToMakeAGroupSecondaryWritable() {
         String topology = "db1 group=g\n+ db2 group=g group-role=SECONDARY";
-        assertThat(code(plan(topology, new SwitchReadOnly(key("db2"), false)))).isEqualTo(RefusalCode.GROUP_MEMBER);
+        assertThat(refusalCode(plan(topology, new SwitchReadOnly(key("db2"), false))))
+                .isEqualTo(RefusalCode.GROUP_MEMBER);
         assertThat(steps(plan(topology, new SwitchReadOnly(key("db2"), true))))
                 .containsExactly("db2: make it read-only");
     }
@@ -291,8 +292,9 @@ class ServerOperationsTest {
     void flushesBinaryLogsTheRequestedNumberOfTimes() {
         assertThat(steps(plan("db1", new FlushLogs(key("db1"), 1)))).containsExactly("db1: rotate the binary log");
         assertThat(steps(plan("db1", new FlushLogs(key("db1"), 0)))).isEmpty();
-        assertThat(code(plan("db1", new FlushLogs(key("db1"), -1)))).isEqualTo(RefusalCode.BAD_ARGUMENT);
-        assertThat(code(plan("db1 no-binlog", new FlushLogs(key("db1"), 1)))).isEqualTo(RefusalCode.WRONG_STATE);
+        assertThat(refusalCode(plan("db1", new FlushLogs(key("db1"), -1)))).isEqualTo(RefusalCode.BAD_ARGUMENT);
+        assertThat(refusalCode(plan("db1 no-binlog", new FlushLogs(key("db1"), 1))))
+                .isEqualTo(RefusalCode.WRONG_STATE);
     }
 
     @Test
@@ -301,9 +303,9 @@ class ServerOperationsTest {
                 .containsExactly("db1: rotate the binary log 2 times");
         assertThat(steps(plan("db1 binlog=m.000003:4", new FlushLogsUntil(key("db1"), "m.000003"))))
                 .isEmpty();
-        for (String wrong : List.of("m.000002", "other.000005", "m", "m.999999999")) {
-            assertThat(code(plan("db1 binlog=m.000003:4", new FlushLogsUntil(key("db1"), wrong))))
-                    .as(wrong)
+        for (String invalidFile : List.of("m.000002", "other.000005", "m", "m.999999999")) {
+            assertThat(refusalCode(plan("db1 binlog=m.000003:4", new FlushLogsUntil(key("db1"), invalidFile))))
+                    .as(invalidFile)
                     .isEqualTo(RefusalCode.BAD_ARGUMENT);
         }
     }
@@ -323,29 +325,32 @@ class ServerOperationsTest {
 
     @Test
     void refusesToPurgeBinlogsThatAReplicaNeedsUnlessForced() {
-        String behind = "db1 binlog=bin.1000000:500\n+ db2 exec=bin.999999:200";
-        assertThat(code(plan(behind, purge("bin.1000000")))).isEqualTo(RefusalCode.WRONG_STATE);
-        assertThat(steps(plan(behind, purge("bin.1000000"))).get(0))
+        String laggingReplicaTopology = "db1 binlog=bin.1000000:500\n+ db2 exec=bin.999999:200";
+        assertThat(refusalCode(plan(laggingReplicaTopology, purge("bin.1000000"))))
+                .isEqualTo(RefusalCode.WRONG_STATE);
+        assertThat(steps(plan(laggingReplicaTopology, purge("bin.1000000"))).get(0))
                 .contains("db2:3306 has executed up to bin.999999:200 only");
-        String unreachable = "db1 binlog=bin.000007:500\n+ db2 exec=bin.000007:200 unreachable";
-        assertThat(steps(plan(unreachable, purge("bin.000007"))).get(0)).contains("db2:3306 is unreachable");
-        assertThat(steps(plan(behind, new PurgeLogs(key("db1"), Optional.of("bin.1000000"), true))))
+        String unreachableReplicaTopology = "db1 binlog=bin.000007:500\n+ db2 exec=bin.000007:200 unreachable";
+        assertThat(steps(plan(unreachableReplicaTopology, purge("bin.000007"))).get(0))
+                .contains("db2:3306 is unreachable");
+        assertThat(steps(plan(laggingReplicaTopology, new PurgeLogs(key("db1"), Optional.of("bin.1000000"), true))))
                 .containsExactly("db1: delete its binary logs before bin.1000000, even if they are being read");
     }
 
     @Test
     void refusesToPurgeToAnUnknownFile() {
         String topology = "db1 binlog=bin.000007:500";
-        assertThat(code(plan(topology, purge("bin.000008")))).isEqualTo(RefusalCode.BAD_ARGUMENT);
-        assertThat(code(plan(topology, purge("other.000003")))).isEqualTo(RefusalCode.BAD_ARGUMENT);
-        assertThat(code(plan(topology, purge("x'; DROP")))).isEqualTo(RefusalCode.BAD_ARGUMENT);
+        assertThat(refusalCode(plan(topology, purge("bin.000008")))).isEqualTo(RefusalCode.BAD_ARGUMENT);
+        assertThat(refusalCode(plan(topology, purge("other.000003")))).isEqualTo(RefusalCode.BAD_ARGUMENT);
+        assertThat(refusalCode(plan(topology, purge("x'; DROP")))).isEqualTo(RefusalCode.BAD_ARGUMENT);
     }
 
     @Test
     void renewsTheAccountOfAStoppedReplica() {
         assertThat(steps(plan("db1\n+ db2 stopped", new RenewAccount(key("db2")))))
                 .containsExactly("db2: set the replication account from the credentials on the server");
-        assertThat(code(plan("db1\n+ db2", new RenewAccount(key("db2"))))).isEqualTo(RefusalCode.WRONG_STATE);
+        assertThat(refusalCode(plan("db1\n+ db2", new RenewAccount(key("db2")))))
+                .isEqualTo(RefusalCode.WRONG_STATE);
     }
 
     @Test
@@ -356,6 +361,6 @@ class ServerOperationsTest {
                 .singleElement()
                 .asString()
                 .contains("SHOW PROCESSLIST on db1:3306");
-        assertThat(code(plan("db1", new EndQuery(key("db1"), 0)))).isEqualTo(RefusalCode.BAD_ARGUMENT);
+        assertThat(refusalCode(plan("db1", new EndQuery(key("db1"), 0)))).isEqualTo(RefusalCode.BAD_ARGUMENT);
     }
 }

@@ -68,13 +68,13 @@ class TrimmedJournalTest {
     private void restartAndVerify() {
         Replay replay = new Replay();
         journal.forEach((nr, event) -> replay.apply(event, nr));
-        DurableState found = replay.result();
+        DurableState replayed = replay.result();
         assertThat(replay.identity()).contains(N1);
-        assertThat(found.term()).isEqualTo(durable.term());
-        assertThat(found.snapshot()).isEqualTo(durable.snapshot());
-        assertThat(entries(found.log())).isEqualTo(entries(durable.log()));
-        assertThat(found.log().firstIndex()).isEqualTo(durable.log().firstIndex());
-        assertThat(found.log().termAt(found.log().baseIndex()))
+        assertThat(replayed.term()).isEqualTo(durable.term());
+        assertThat(replayed.snapshot()).isEqualTo(durable.snapshot());
+        assertThat(entries(replayed.log())).isEqualTo(entries(durable.log()));
+        assertThat(replayed.log().firstIndex()).isEqualTo(durable.log().firstIndex());
+        assertThat(replayed.log().termAt(replayed.log().baseIndex()))
                 .isEqualTo(durable.log().termAt(durable.log().baseIndex()));
         journalEventIndex = replay.eventIndex();
     }

@@ -55,7 +55,7 @@ class LinkMonitorTest {
     }
 
     @Test
-    void aSilentNodeIsReconnectedWithinSixTicksAfterAnyHistory() {
+    void anUnresponsiveNodeIsAlwaysReconnectedWithinSixTicks() {
         Random random = new Random(TestSeed.get());
         for (int round = 0; round < 5000; round++) {
             sentBytes += random.nextBoolean() ? random.nextInt(MEBIBYTE) : 0;
@@ -81,7 +81,7 @@ class LinkMonitorTest {
     }
 
     @Test
-    void aLargeTransferGetsTimeOnlyWhileControlPingsAreAnswered() {
+    void aLargeTransferDelaysAReconnectOnlyWhileControlPingsAreAnswered() {
         run(10, true, true);
         sentBytes += MEBIBYTE;
         assertThat(run(60, false, true)).doesNotContain(RECONNECT_MESSAGES, RECONNECT_CONTROL);

@@ -1,7 +1,7 @@
 package io.quorate.raft.actor.transport;
 
-import static io.quorate.raft.actor.transport.Relay.CONTROL_STREAM;
-import static io.quorate.raft.actor.transport.Relay.MESSAGE_STREAM;
+import static io.quorate.raft.actor.transport.FaultyTcpProxy.CONTROL_STREAM;
+import static io.quorate.raft.actor.transport.FaultyTcpProxy.MESSAGE_STREAM;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.cluster.MemberStatus;
@@ -23,19 +23,19 @@ import org.junit.jupiter.api.io.TempDir;
 /** Real Artery transports in this process. These tests also guard the use of Akka's internals. */
 class LinkRepairIT {
 
-    private final List<Endpoint> endpoints = new ArrayList<>();
+    private final List<TransportEndpoint> endpoints = new ArrayList<>();
 
     @AfterEach
     void stop() throws IOException {
-        for (Endpoint endpoint : endpoints) {
+        for (TransportEndpoint endpoint : endpoints) {
             endpoint.close();
         }
     }
 
     @Test
     void quarantinesAreLiftedAndAkkaClusterDoesNotRememberThem() throws IOException {
-        Endpoint a = start(true);
-        Endpoint b = start(true);
+        TransportEndpoint a = start(true);
+        TransportEndpoint b = start(true);
         awaitExchange(a, b);
         a.cluster().join(a.cluster().selfAddress());
         b.cluster().join(a.cluster().selfAddress());
@@ -57,9 +57,9 @@ class LinkRepairIT {
 
     @Test
     void aQuarantineByAnOlderReleaseIsEndedWithANewUid() throws IOException {
-        Endpoint node = start(true);
-        Endpoint older = start(false);
-        Endpoint third = start(true);
+        TransportEndpoint node = start(true);
+        TransportEndpoint older = start(false);
+        TransportEndpoint third = start(true);
         awaitExchange(node, older);
         awaitExchange(node, third);
 
@@ -70,16 +70,17 @@ class LinkRepairIT {
     }
 
     @Test
-    void silentTlsConnectionsAreReplacedInTheDirectionThatFailed(@TempDir Path folder) throws Exception {
+    void blackHoledTlsConnectionsAreReplacedInTheDirectionThatFailed(@TempDir Path folder) throws Exception {
         Certificates certificates = new Certificates(folder);
         certificates.createAuthority("ca");
-        Certificates.Issued issued = certificates.certificate("ca", "node", "IP:127.0.0.1");
-        RaftNodeSettings.Tls tls = new RaftNodeSettings.Tls(issued.chain(), issued.key(), issued.authority());
-        Endpoint a = start(true, settings -> settings.withTls(tls));
-        Endpoint b = start(false, settings -> settings.withTls(tls));
+        Certificates.IssuedCertificate issuedCertificate = certificates.issue("ca", "node", "IP:127.0.0.1");
+        RaftNodeSettings.Tls tls = new RaftNodeSettings.Tls(
+                issuedCertificate.chain(), issuedCertificate.key(), issuedCertificate.authority());
+        TransportEndpoint a = start(true, settings -> settings.withTls(tls));
+        TransportEndpoint b = start(false, settings -> settings.withTls(tls));
         awaitExchange(a, b);
 
-        b.relay.blackHole(stream -> true);
+        b.faultyTcpProxy.blackHole(stream -> true);
         long failedAt = System.nanoTime();
 
         awaitExchange(a, b);
@@ -89,13 +90,13 @@ class LinkRepairIT {
 
     @Test
     void pingsThatAreNeverDeliveredDoNotCountAsRoundTrips() throws IOException {
-        Endpoint unreachable = start(true);
-        unreachable.relay.blackHoleNewConnections();
-        Endpoint sender = start(true);
+        TransportEndpoint unreachable = start(true);
+        unreachable.faultyTcpProxy.blackHoleNewConnections();
+        TransportEndpoint sender = start(true);
 
         await("a reconnect").until(() -> {
             sender.send(unreachable, 0);
-            return unreachable.relay.connections(MESSAGE_STREAM) >= 2;
+            return unreachable.faultyTcpProxy.connections(MESSAGE_STREAM) >= 2;
         });
         assertThat(sender.transport.answeredAtNanos(unreachable.address())).isEmpty();
     }
@@ -103,52 +104,52 @@ class LinkRepairIT {
     @Test
     @Tag("long")
     void eachConnectionIsReplacedWhenItFailsAlone() throws IOException {
-        Endpoint a = start(true);
-        Endpoint b = start(true);
+        TransportEndpoint a = start(true);
+        TransportEndpoint b = start(true);
         awaitExchange(a, b);
-        await("both connections exist").until(() -> b.relay.connections(CONTROL_STREAM) > 0);
+        await("both connections exist").until(() -> b.faultyTcpProxy.connections(CONTROL_STREAM) > 0);
 
-        long before = b.relay.connections(CONTROL_STREAM);
-        b.relay.blackHole(stream -> stream == CONTROL_STREAM);
-        await("a new control connection").until(() -> b.relay.connections(CONTROL_STREAM) > before);
+        long before = b.faultyTcpProxy.connections(CONTROL_STREAM);
+        b.faultyTcpProxy.blackHole(stream -> stream == CONTROL_STREAM);
+        await("a new control connection").until(() -> b.faultyTcpProxy.connections(CONTROL_STREAM) > before);
 
-        b.relay.blackHole(stream -> stream == MESSAGE_STREAM);
+        b.faultyTcpProxy.blackHole(stream -> stream == MESSAGE_STREAM);
         awaitExchange(a, b);
     }
 
     @Test
     @Tag("long")
-    void aSlowTransferAndADeadPeerLeaveAWorkingConnectionAlone() throws IOException {
-        Endpoint a = start(true);
-        Endpoint slow = start(true);
-        Endpoint dead = start(true);
+    void aWorkingConnectionIsKeptDuringASlowTransferWhileAnotherPeerIsDead() throws IOException {
+        TransportEndpoint a = start(true);
+        TransportEndpoint slow = start(true);
+        TransportEndpoint dead = start(true);
         awaitExchange(a, slow);
         awaitExchange(a, dead);
         endpoints.remove(dead);
         dead.close();
         await("a round trip")
                 .until(() -> a.transport.answeredAtNanos(slow.address()).isPresent());
-        long connections = slow.relay.connections(MESSAGE_STREAM);
+        long connections = slow.faultyTcpProxy.connections(MESSAGE_STREAM);
 
-        slow.relay.limitEachConnection(64 * 1024);
+        slow.faultyTcpProxy.limitEachConnection(64 * 1024);
         long large = a.send(slow, 1024 * 1024);
 
         await("the large message arrives").until(() -> slow.hasReceived(large));
-        assertThat(slow.relay.connections(MESSAGE_STREAM)).isEqualTo(connections);
+        assertThat(slow.faultyTcpProxy.connections(MESSAGE_STREAM)).isEqualTo(connections);
     }
 
-    private Endpoint start(boolean repairs) throws IOException {
-        return start(repairs, UnaryOperator.identity());
+    private TransportEndpoint start(boolean hasLinkRepair) throws IOException {
+        return start(hasLinkRepair, UnaryOperator.identity());
     }
 
-    private Endpoint start(boolean repairs, UnaryOperator<RaftNodeSettings> change) throws IOException {
-        Endpoint endpoint = new Endpoint(repairs, change);
+    private TransportEndpoint start(boolean hasLinkRepair, UnaryOperator<RaftNodeSettings> change) throws IOException {
+        TransportEndpoint endpoint = new TransportEndpoint(hasLinkRepair, change);
         endpoints.add(endpoint);
         return endpoint;
     }
 
     /** Waits until a message that is sent from now on has arrived in each direction. */
-    private static void awaitExchange(Endpoint a, Endpoint b) {
+    private static void awaitExchange(TransportEndpoint a, TransportEndpoint b) {
         long before = a.send(b, 0);
         await(a.address() + " and " + b.address() + " exchange messages").until(() -> {
             a.send(b, 0);

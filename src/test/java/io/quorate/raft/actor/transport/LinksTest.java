@@ -18,13 +18,15 @@ class LinksTest {
     void messagesThatTookMuchLongerThanOthersAreDropped() {
         StaleMessageFilter staleMessageFilter = new StaleMessageFilter(Duration.ofSeconds(1));
         // The sender's clock is 5 s behind, and delivery takes 10 ms.
-        assertThat(staleMessageFilter.accept(sent(1, 1, 0), 5_010 * MS)).isTrue();
-        assertThat(staleMessageFilter.accept(sent(1, 2, 100 * MS), 5_110 * MS)).isTrue();
-        assertThat(staleMessageFilter.accept(sent(1, 3, 200 * MS), 60_000 * MS)).isFalse();
-        assertThat(staleMessageFilter.accept(sent(1, 4, 54_900 * MS), 60_001 * MS))
+        assertThat(staleMessageFilter.accept(header(1, 1, 0), 5_010 * MS)).isTrue();
+        assertThat(staleMessageFilter.accept(header(1, 2, 100 * MS), 5_110 * MS))
+                .isTrue();
+        assertThat(staleMessageFilter.accept(header(1, 3, 200 * MS), 60_000 * MS))
+                .isFalse();
+        assertThat(staleMessageFilter.accept(header(1, 4, 54_900 * MS), 60_001 * MS))
                 .isTrue();
         // A delay like this can come from either node waiting for the CPU.
-        assertThat(staleMessageFilter.accept(sent(1, 5, 55_000 * MS), 62_500 * MS))
+        assertThat(staleMessageFilter.accept(header(1, 5, 55_000 * MS), 62_500 * MS))
                 .isTrue();
     }
 
@@ -32,15 +34,15 @@ class LinksTest {
     void messagesQueuedDuringALongPartitionAreAllDropped() {
         StaleMessageFilter staleMessageFilter = new StaleMessageFilter(Duration.ofSeconds(1));
         for (int i = 0; i < 2_000; i++) {
-            assertThat(staleMessageFilter.accept(sent(1, i, i * 100L * MS), i * 100L * MS + MS))
+            assertThat(staleMessageFilter.accept(header(1, i, i * 100L * MS), i * 100L * MS + MS))
                     .isTrue();
         }
-        long healed = 320_000 * MS;
+        long healedAt = 320_000 * MS;
         for (int i = 2_000; i < 3_000; i++) {
-            assertThat(staleMessageFilter.accept(sent(1, i, i * 100L * MS), healed + i))
+            assertThat(staleMessageFilter.accept(header(1, i, i * 100L * MS), healedAt + i))
                     .isFalse();
         }
-        assertThat(staleMessageFilter.accept(sent(1, 4_000, healed), healed + MS))
+        assertThat(staleMessageFilter.accept(header(1, 4_000, healedAt), healedAt + MS))
                 .isTrue();
     }
 
@@ -48,31 +50,31 @@ class LinksTest {
     void aSenderWhoseClockStoppedIsAcceptedAgainAfterAFewElectionTimeouts() {
         StaleMessageFilter staleMessageFilter = new StaleMessageFilter(Duration.ofSeconds(1));
         long clockPause = 30_000 * MS;
-        long resumed = 100_000 * MS;
+        long resumedAt = 100_000 * MS;
         long now = 0;
         long sequence = 0;
-        while (now < resumed) {
-            assertThat(staleMessageFilter.accept(sent(1, ++sequence, now), now + MS))
+        while (now < resumedAt) {
+            assertThat(staleMessageFilter.accept(header(1, ++sequence, now), now + MS))
                     .isTrue();
             now += 100 * MS;
         }
-        while (!staleMessageFilter.accept(sent(1, ++sequence, now - clockPause), now + MS)) {
+        while (!staleMessageFilter.accept(header(1, ++sequence, now - clockPause), now + MS)) {
             now += 100 * MS;
         }
-        assertThat(Duration.ofNanos(now - resumed)).isLessThan(Duration.ofSeconds(5));
+        assertThat(Duration.ofNanos(now - resumedAt)).isLessThan(Duration.ofSeconds(5));
     }
 
     @Test
     void outOfOrderMessagesAreDroppedAndANewConnectionResetsTheSequence() {
         StaleMessageFilter staleMessageFilter = new StaleMessageFilter(Duration.ofSeconds(1));
-        assertThat(staleMessageFilter.accept(sent(1, 7, 0), 0)).isTrue();
-        assertThat(staleMessageFilter.accept(sent(1, 7, 0), 1)).isFalse();
-        assertThat(staleMessageFilter.accept(sent(1, 6, 0), 1)).isFalse();
-        assertThat(staleMessageFilter.accept(sent(2, 1, 999_999 * MS), 1)).isTrue();
+        assertThat(staleMessageFilter.accept(header(1, 7, 0), 0)).isTrue();
+        assertThat(staleMessageFilter.accept(header(1, 7, 0), 1)).isFalse();
+        assertThat(staleMessageFilter.accept(header(1, 6, 0), 1)).isFalse();
+        assertThat(staleMessageFilter.accept(header(2, 1, 999_999 * MS), 1)).isTrue();
     }
 
     @Test
-    void aSilentPeerGetsOneMessagePerHeartbeat() {
+    void anUnresponsivePeerGetsOneMessagePerHeartbeat() {
         PeerLink link = new PeerLink(1_000 * MS, 100 * MS);
         assertThat(link.tryAcquire(0)).isTrue();
         assertThat(link.tryAcquire(MS)).isFalse();
@@ -96,7 +98,7 @@ class LinksTest {
         assertThat(link.dropped()).isEqualTo(10_000 - admitted);
     }
 
-    private static WireMessage.Header sent(long connection, long sequence, long nanos) {
+    private static WireMessage.Header header(long connection, long sequence, long nanos) {
         return new WireMessage.Header(
                 Optional.empty(),
                 new NodeId("n1"),

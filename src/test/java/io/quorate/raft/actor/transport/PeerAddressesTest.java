@@ -10,11 +10,11 @@ import org.junit.jupiter.api.Test;
 
 class PeerAddressesTest {
 
-    private CompletableFuture<List<InetAddress>> answer = CompletableFuture.failedFuture(new UnknownHostException());
-    private final PeerAddresses addresses = new PeerAddresses(host -> answer);
+    private CompletableFuture<List<InetAddress>> dnsResult = CompletableFuture.failedFuture(new UnknownHostException());
+    private final PeerAddresses addresses = new PeerAddresses(host -> dnsResult);
 
-    private static List<InetAddress> address(int last) throws UnknownHostException {
-        return List.of(InetAddress.getByAddress(new byte[] {10, 0, 0, (byte) last}));
+    private static List<InetAddress> address(int lastOctet) throws UnknownHostException {
+        return List.of(InetAddress.getByAddress(new byte[] {10, 0, 0, (byte) lastOctet}));
     }
 
     @Test
@@ -24,25 +24,25 @@ class PeerAddressesTest {
 
     @Test
     void theLatestAddressIsUsedWhileDnsFails() throws UnknownHostException {
-        for (int last = 1; last <= 2; last++) {
-            answer = CompletableFuture.completedFuture(address(last));
-            assertThat(addresses.of("a").join()).isEqualTo(address(last));
+        for (int lastOctet = 1; lastOctet <= 2; lastOctet++) {
+            dnsResult = CompletableFuture.completedFuture(address(lastOctet));
+            assertThat(addresses.of("a").join()).isEqualTo(address(lastOctet));
         }
-        answer = CompletableFuture.failedFuture(new UnknownHostException());
+        dnsResult = CompletableFuture.failedFuture(new UnknownHostException());
 
         assertThat(addresses.of("a").join()).isEqualTo(address(2));
         assertThat(addresses.of("b").join()).isEmpty();
     }
 
     @Test
-    void aSlowLookupServesTheNextConnection() throws UnknownHostException {
-        answer = CompletableFuture.completedFuture(address(1));
+    void theResultOfASlowLookupIsUsedForTheNextConnection() throws UnknownHostException {
+        dnsResult = CompletableFuture.completedFuture(address(1));
         addresses.of("a").join();
-        answer = new CompletableFuture<>();
+        dnsResult = new CompletableFuture<>();
         assertThat(addresses.of("a").join()).isEqualTo(address(1));
 
-        answer.complete(address(2));
-        answer = new CompletableFuture<>();
+        dnsResult.complete(address(2));
+        dnsResult = new CompletableFuture<>();
 
         assertThat(addresses.of("a").join()).isEqualTo(address(2));
     }

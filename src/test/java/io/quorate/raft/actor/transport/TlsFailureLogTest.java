@@ -87,10 +87,10 @@ class TlsFailureLogTest {
 
     /** Creates engines that always trust the CA "ca", and present a certificate signed by the given CA. */
     private PemTlsEngines engines(String authority, String name) throws Exception {
-        Certificates.Issued issued = certificates.certificate(authority, name, "IP:127.0.0.1");
+        Certificates.IssuedCertificate issuedCertificate = certificates.issue(authority, name, "IP:127.0.0.1");
         return new PemTlsEngines(ConfigFactory.parseMap(Map.of(
-                "certificate", issued.chain().toString(),
-                "private-key", issued.key().toString(),
+                "certificate", issuedCertificate.chain().toString(),
+                "private-key", issuedCertificate.key().toString(),
                 "authority", folder.resolve("ca.crt").toString())));
     }
 

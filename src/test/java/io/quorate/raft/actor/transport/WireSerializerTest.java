@@ -109,8 +109,8 @@ class WireSerializerTest {
         for (Payload payload : List.of(new Payload.Protocol(APPEND), new Payload.Protocol(CHUNK))) {
             byte[] good = serializer.toBinary(new WireMessage(HEADER, payload));
             for (int length = 0; length < good.length; length++) {
-                byte[] cut = Arrays.copyOf(good, length);
-                assertThat(isRefused(cut)).as("cut to %d", length).isTrue();
+                byte[] truncated = Arrays.copyOf(good, length);
+                assertThat(isRefused(truncated)).as("cut to %d", length).isTrue();
             }
             for (int at = 0; at < good.length; at++) {
                 byte[] flipped = good.clone();

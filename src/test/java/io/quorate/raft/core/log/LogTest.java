@@ -28,12 +28,12 @@ class LogTest {
     void appendAndTruncateLeaveEarlierVersionsUnchanged() {
         Log three = log(1, 1, 2);
         Log four = three.append(List.of(entry(4, 2)));
-        Log cut = four.truncate(3);
-        Log other = cut.append(List.of(entry(3, 5)));
+        Log truncated = four.truncate(3);
+        Log other = truncated.append(List.of(entry(3, 5)));
         assertThat(three.lastIndex()).isEqualTo(3);
         assertThat(four.termAt(3)).hasValue(2);
         assertThat(four.termAt(4)).hasValue(2);
-        assertThat(cut.lastIndex()).isEqualTo(2);
+        assertThat(truncated.lastIndex()).isEqualTo(2);
         assertThat(other.termAt(3)).hasValue(5);
         assertThat(other.termAt(4)).isEmpty();
     }

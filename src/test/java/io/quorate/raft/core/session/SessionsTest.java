@@ -85,8 +85,8 @@ class SessionsTest {
         Bytes encoded = sessions.encode();
         assertThat(Sessions.decode(encoded)).isEqualTo(sessions);
         assertThat(Sessions.decode(encoded).encode()).isEqualTo(encoded);
-        Bytes cut = Bytes.owning(Arrays.copyOf(encoded.toArray(), encoded.size() - 3));
-        assertThatThrownBy(() -> Sessions.decode(cut)).isInstanceOf(IllegalArgumentException.class);
+        Bytes truncated = Bytes.owning(Arrays.copyOf(encoded.toArray(), encoded.size() - 3));
+        assertThatThrownBy(() -> Sessions.decode(truncated)).isInstanceOf(IllegalArgumentException.class);
     }
 
     private static RequestId id(String text) {

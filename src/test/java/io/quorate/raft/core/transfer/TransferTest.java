@@ -24,7 +24,7 @@ class TransferTest {
 
     @Test
     void fourChunksAreInFlightAndEachAckReleasesTheNext() {
-        ChunkSender sender = new ChunkSender(meta(7), random(100, 1), 10, RESEND);
+        ChunkSender sender = new ChunkSender(meta(7), randomBytes(100, 1), 10, RESEND);
         List<SnapshotChunk> first = sender.next(0, Long.MAX_VALUE, 1, 1);
         assertThat(first).extracting(SnapshotChunk::offset).containsExactly(0L, 10L, 20L, 30L);
         assertThat(sender.next(1, Long.MAX_VALUE, 1, 1)).isEmpty();
@@ -36,7 +36,7 @@ class TransferTest {
 
     @Test
     void resendsFromTheLastAcknowledgedOffsetAfterATimeout() {
-        ChunkSender sender = new ChunkSender(meta(7), random(100, 1), 10, RESEND);
+        ChunkSender sender = new ChunkSender(meta(7), randomBytes(100, 1), 10, RESEND);
         var unused = sender.next(0, Long.MAX_VALUE, 1, 1);
         sender.onAck(ack(7, 20), 1);
         assertThat(sender.next(RESEND_NANOS + 2, Long.MAX_VALUE, 1, 1))
@@ -47,7 +47,7 @@ class TransferTest {
 
     @Test
     void aStaleAckCausesNoResend() {
-        ChunkSender sender = new ChunkSender(meta(7), random(100, 1), 10, RESEND);
+        ChunkSender sender = new ChunkSender(meta(7), randomBytes(100, 1), 10, RESEND);
         assertThat(sender.next(0, Long.MAX_VALUE, 1, 1)).hasSize(4);
         sender.onAck(ack(7, 30), 1);
         assertThat(sender.next(2, Long.MAX_VALUE, 1, 1)).hasSize(3);
@@ -57,7 +57,7 @@ class TransferTest {
 
     @Test
     void rewindsToARestartedReceiversOffsetAfterATimeout() {
-        ChunkSender sender = new ChunkSender(meta(7), random(100, 1), 10, RESEND);
+        ChunkSender sender = new ChunkSender(meta(7), randomBytes(100, 1), 10, RESEND);
         assertThat(sender.next(0, Long.MAX_VALUE, 1, 1)).hasSize(4);
         sender.onAck(ack(7, 40), 1);
         sender.onAck(ack(7, 0), 2);
@@ -68,7 +68,7 @@ class TransferTest {
 
     @Test
     void respectsTheCallersByteBudget() {
-        ChunkSender sender = new ChunkSender(meta(7), random(100, 1), 10, RESEND);
+        ChunkSender sender = new ChunkSender(meta(7), randomBytes(100, 1), 10, RESEND);
         assertThat(sender.next(0, 15, 1, 1)).hasSize(2);
         assertThat(sender.next(0, 0, 1, 1)).isEmpty();
     }
@@ -78,20 +78,20 @@ class TransferTest {
         for (int size : new int[] {0, 1, 10, 16, 1000, 4097}) {
             long seed = TestSeed.get() + size;
             Random random = new Random(seed);
-            Bytes whole = random(size, seed);
-            ChunkSender sender = new ChunkSender(meta(7), whole, 16, RESEND);
+            Bytes content = randomBytes(size, seed);
+            ChunkSender sender = new ChunkSender(meta(7), content, 16, RESEND);
             ChunkReceiver receiver = new ChunkReceiver(1 << 20);
             Optional<ChunkReceiver.Received> received = Optional.empty();
-            List<SnapshotChunk> net = new ArrayList<>();
+            List<SnapshotChunk> inFlight = new ArrayList<>();
             for (long now = 0; received.isEmpty() && now < 100_000 * RESEND_NANOS; now += RESEND_NANOS / 3) {
-                net.addAll(sender.next(now, Long.MAX_VALUE, 1, 1));
-                while (!net.isEmpty() && received.isEmpty()) {
-                    SnapshotChunk chunk = net.remove(random.nextInt(net.size()));
+                inFlight.addAll(sender.next(now, Long.MAX_VALUE, 1, 1));
+                while (!inFlight.isEmpty() && received.isEmpty()) {
+                    SnapshotChunk chunk = inFlight.remove(random.nextInt(inFlight.size()));
                     if (random.nextInt(4) == 0) {
                         continue;
                     }
                     if (random.nextInt(4) == 0) {
-                        net.add(chunk);
+                        inFlight.add(chunk);
                     }
                     var progress = receiver.onChunk(chunk).orElseThrow();
                     received = progress.complete();
@@ -102,25 +102,25 @@ class TransferTest {
             }
             assertThat(received.map(ChunkReceiver.Received::content))
                     .as("seed %d", seed)
-                    .contains(whole);
+                    .contains(content);
         }
     }
 
     @Test
     void aLateChunkDoesNotRestartACompletedTransfer() {
         ChunkReceiver receiver = new ChunkReceiver(1 << 20);
-        SnapshotChunk only = new ChunkSender(meta(7), random(5, 1), 16, RESEND)
+        SnapshotChunk onlyChunk = new ChunkSender(meta(7), randomBytes(5, 1), 16, RESEND)
                 .next(0, 99, 1, 1)
                 .get(0);
-        assertThat(receiver.onChunk(only).orElseThrow().complete()).isPresent();
-        var again = receiver.onChunk(only).orElseThrow();
-        assertThat(again.complete()).isEmpty();
-        assertThat(again.nextOffset()).isEqualTo(5);
+        assertThat(receiver.onChunk(onlyChunk).orElseThrow().complete()).isPresent();
+        var duplicateProgress = receiver.onChunk(onlyChunk).orElseThrow();
+        assertThat(duplicateProgress.complete()).isEmpty();
+        assertThat(duplicateProgress.nextOffset()).isEqualTo(5);
     }
 
     @Test
     void theLastChunkIsResentUntilTheSnapshotIsInstalled() {
-        ChunkSender sender = new ChunkSender(meta(7), random(20, 1), 16, RESEND);
+        ChunkSender sender = new ChunkSender(meta(7), randomBytes(20, 1), 16, RESEND);
         assertThat(sender.next(0, 99, 1, 1)).hasSize(2);
         sender.onAck(ack(7, 20), 1);
         assertThat(sender.next(2, 99, 1, 1)).isEmpty();
@@ -135,10 +135,10 @@ class TransferTest {
     @Test
     void bytesOfTwoSnapshotsAreNeverMixed() {
         ChunkReceiver receiver = new ChunkReceiver(1 << 20);
-        SnapshotChunk old = new ChunkSender(meta(7), random(32, 1), 16, RESEND)
+        SnapshotChunk old = new ChunkSender(meta(7), randomBytes(32, 1), 16, RESEND)
                 .next(0, 99, 1, 1)
                 .get(0);
-        List<SnapshotChunk> newer = new ChunkSender(meta(9), random(32, 2), 16, RESEND).next(0, 99, 1, 1);
+        List<SnapshotChunk> newer = new ChunkSender(meta(9), randomBytes(32, 2), 16, RESEND).next(0, 99, 1, 1);
         assertThat(receiver.onChunk(old).orElseThrow().nextOffset()).isEqualTo(16);
         assertThat(receiver.onChunk(newer.get(1)).orElseThrow().nextOffset()).isZero();
         assertThat(receiver.onChunk(old)).isEmpty();
@@ -148,8 +148,8 @@ class TransferTest {
     @Test
     void anOlderSnapshotFromALaterLeaderReplacesAnUnfinishedTransfer() {
         ChunkReceiver receiver = new ChunkReceiver(1 << 20);
-        List<SnapshotChunk> newer = new ChunkSender(meta(9), random(32, 2), 16, RESEND).next(0, 99, 1, 1);
-        List<SnapshotChunk> older = new ChunkSender(meta(7), random(32, 1), 16, RESEND).next(0, 99, 2, 1);
+        List<SnapshotChunk> newer = new ChunkSender(meta(9), randomBytes(32, 2), 16, RESEND).next(0, 99, 1, 1);
+        List<SnapshotChunk> older = new ChunkSender(meta(7), randomBytes(32, 1), 16, RESEND).next(0, 99, 2, 1);
         assertThat(receiver.onChunk(newer.get(0))).isPresent();
         assertThat(receiver.onChunk(older.get(0)).orElseThrow().nextOffset()).isEqualTo(16);
         assertThat(receiver.onChunk(newer.get(1))).isEmpty();
@@ -159,10 +159,10 @@ class TransferTest {
     @Test
     void aChecksumMismatchRestartsTheTransfer() {
         ChunkReceiver receiver = new ChunkReceiver(1 << 20);
-        SnapshotChunk good = new ChunkSender(meta(7), random(5, 1), 16, RESEND)
+        SnapshotChunk good = new ChunkSender(meta(7), randomBytes(5, 1), 16, RESEND)
                 .next(0, 99, 1, 1)
                 .get(0);
-        SnapshotChunk bad = new SnapshotChunk(1, good.snapshot(), 5, good.checksum(), 0, random(5, 2), 1);
+        SnapshotChunk bad = new SnapshotChunk(1, good.snapshot(), 5, good.checksum(), 0, randomBytes(5, 2), 1);
         assertThat(receiver.onChunk(bad).orElseThrow().nextOffset()).isZero();
         assertThat(receiver.onChunk(good).orElseThrow().complete()).isPresent();
     }
@@ -175,7 +175,7 @@ class TransferTest {
         return new SnapshotMeta(index, 1, 0, new Configuration(new RaftClusterId(new UUID(0, 1)), List.of()), 1);
     }
 
-    private static Bytes random(int size, long seed) {
+    private static Bytes randomBytes(int size, long seed) {
         byte[] bytes = new byte[size];
         new Random(seed).nextBytes(bytes);
         return Bytes.owning(bytes);

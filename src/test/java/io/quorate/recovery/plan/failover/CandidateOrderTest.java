@@ -64,22 +64,22 @@ class CandidateOrderTest {
 
     @Test
     void prefersTheOlderVersionWhenVersionsAreEvenlySplit() {
-        String half = SIX_REPLICAS
+        String evenSplit = SIX_REPLICAS
                 .replace("1-730", "1-830")
                 .replace("i830", "i830 version=5.7.22")
                 .replace("i820", "i820 version=5.7.22")
                 .replace("i810", "i810 version=5.7.22");
-        assertThat(plan("* version=5.6.40\n" + half).successor()).isEqualTo(key("i730"));
+        assertThat(plan("* version=5.6.40\n" + evenSplit).successor()).isEqualTo(key("i730"));
     }
 
     @Test
     void prefersStatementFormatWhenBinlogFormatsAreEvenlySplit() {
-        String half = SIX_REPLICAS
+        String evenSplit = SIX_REPLICAS
                 .replace("1-730", "1-830")
                 .replace("i830", "i830 format=ROW")
                 .replace("i820", "i820 format=ROW")
                 .replace("i810", "i810 format=ROW");
-        assertThat(plan("* format=STATEMENT\n" + half).successor()).isEqualTo(key("i730"));
+        assertThat(plan("* format=STATEMENT\n" + evenSplit).successor()).isEqualTo(key("i730"));
     }
 
     @Test
@@ -94,9 +94,9 @@ class CandidateOrderTest {
 
     @Test
     void ranksReplicationProgressAboveThePromotionRule() {
-        String text = SIX_REPLICAS.replace("i830", "i830 rule=prefer_not");
-        CandidateSet candidateSet = candidates(text);
-        assertThat(CandidateOrder.sort(candidateSet, Plans.failure(text)))
+        String topologyText = SIX_REPLICAS.replace("i830", "i830 rule=prefer_not");
+        CandidateSet candidateSet = candidates(topologyText);
+        assertThat(CandidateOrder.sort(candidateSet, Plans.failure(topologyText)))
                 .first()
                 .extracting(Candidate::key)
                 .isEqualTo(key("i830"));
@@ -104,15 +104,16 @@ class CandidateOrderTest {
 
     @Test
     void thePromotionRuleBreaksATieInProgress() {
-        String equal = """
+        String equalProgress = """
                 db1 primary refused
                 + a rule=prefer_not
                 + b rule=neutral
                 + c rule=prefer
                 + d rule=must
                 """;
-        assertThat(plan(equal).successor()).isEqualTo(key("d"));
-        assertThat(plan(equal.replace("+ d rule=must\n", "")).successor()).isEqualTo(key("c"));
+        assertThat(plan(equalProgress).successor()).isEqualTo(key("d"));
+        assertThat(plan(equalProgress.replace("+ d rule=must\n", "")).successor())
+                .isEqualTo(key("c"));
         assertThat(plan("db1 primary refused\n+ a rule=prefer_not\n+ b").successor())
                 .isEqualTo(key("b"));
     }
@@ -127,12 +128,12 @@ class CandidateOrderTest {
                 .isEqualTo(key("b"));
     }
 
-    private static RecoveryPlan plan(String text) {
-        return Plans.plan(text, RecoveryPolicy.DEFAULT);
+    private static RecoveryPlan plan(String topologyText) {
+        return Plans.plan(topologyText, RecoveryPolicy.DEFAULT);
     }
 
-    private static CandidateSet candidates(String text) {
-        return Plans.candidates(text);
+    private static CandidateSet candidates(String topologyText) {
+        return Plans.candidates(topologyText);
     }
 
     private static InstanceKey key(String name) {

@@ -53,7 +53,7 @@ class CompleteDataTest {
             """)
     void choosesTheSuccessorDonorsAndLostReplicas(
             String name, String servers, String successor, String donors, String lost) {
-        RecoveryPlan plan = Plans.plan(drawing(servers), RecoveryPolicy.DEFAULT);
+        RecoveryPlan plan = Plans.plan(topologyText(servers), RecoveryPolicy.DEFAULT);
 
         assertThat(plan.successor()).isEqualTo(key(successor));
         assertThat(hosts(donors(plan))).isEqualTo(donors);
@@ -61,33 +61,35 @@ class CompleteDataTest {
     }
 
     @Test
-    void aFilteredReplicaIsNotPromotedEvenByName() {
-        String drawing = drawing(";+ b filtered");
+    void aFilteredReplicaIsNotPromotedEvenIfAnOperatorNamesIt() {
+        String topologyText = topologyText(";+ b filtered");
 
-        assertThat(Plans.result(drawing, RecoveryPolicy.DEFAULT)).isInstanceOf(Refusal.class);
-        assertThat(planWithDesignated(drawing, "b")).isInstanceOf(Refusal.class);
+        assertThat(Plans.result(topologyText, RecoveryPolicy.DEFAULT)).isInstanceOf(Refusal.class);
+        assertThat(planWithDesignated(topologyText, "b")).isInstanceOf(Refusal.class);
     }
 
     @ParameterizedTest
     @CsvSource({"filtered", "no-log-updates", "delay=1h gtid=1-100 retrieved=1-1000"})
-    void semiSyncCommitsThatCannotBeCopiedAreGivenUpOnlyByAnOperator(String holder) {
-        String drawing = drawing("semi-sync-active;+ b semi-sync-replica " + holder + ";+ c gtid=1-970");
+    void losesUncopyableSemiSyncCommitsOnlyIfAnOperatorNamesTheSuccessor(String replicaAttributes) {
+        String topologyText =
+                topologyText("semi-sync-active;+ b semi-sync-replica " + replicaAttributes + ";+ c gtid=1-970");
 
-        assertThat(Plans.result(drawing, RecoveryPolicy.DEFAULT)).isInstanceOf(Refusal.class);
-        assertThat(Plans.plan(planWithDesignated(drawing, "c")).leavesTransactionsBehind())
+        assertThat(Plans.result(topologyText, RecoveryPolicy.DEFAULT)).isInstanceOf(Refusal.class);
+        assertThat(Plans.plan(planWithDesignated(topologyText, "c")).leavesTransactionsBehind())
                 .isTrue();
     }
 
     @Test
     void aTransactionWithTooFewAcknowledgementsDoesNotBlockAFailover() {
-        String drawing = drawing("semi-sync-active wait=2;+ b semi-sync-replica filtered;+ c gtid=1-999");
+        String topologyText = topologyText("semi-sync-active wait=2;+ b semi-sync-replica filtered;+ c gtid=1-999");
 
-        assertThat(Plans.plan(drawing, RecoveryPolicy.DEFAULT).successor()).isEqualTo(key("c"));
+        assertThat(Plans.plan(topologyText, RecoveryPolicy.DEFAULT).successor()).isEqualTo(key("c"));
     }
 
     @Test
     void aLostReplicaKeepsTheRelayLogsThatItCannotApplyYet() {
-        PrimaryFailure failure = Plans.failure(drawing(";+ b delay=1h gtid=1-9 retrieved=1-1000;+ c;+ d no-binlog"));
+        PrimaryFailure failure =
+                Plans.failure(topologyText(";+ b delay=1h gtid=1-9 retrieved=1-1000;+ c;+ d no-binlog"));
 
         assertThat(new DeadPrimaryPlanner(RecoveryPolicy.DEFAULT)
                         .detach(failure, List.of(key("b"), key("d")))
@@ -98,7 +100,7 @@ class CompleteDataTest {
     @ParameterizedTest
     @CsvSource({"+ b errant=1, REFUSED", "+ b errant=1;+ c gtid=1-970, c", "+ b version=8.4.3;+ c gtid=1-970, c"})
     void aPolicyForbidsLastResortCandidates(String replicas, String expected) {
-        PlanResult result = Plans.result(drawing(";" + replicas), policyWith(LastResort.DEFAULT.preventing(true)));
+        PlanResult result = Plans.result(topologyText(";" + replicas), policyWith(LastResort.DEFAULT.preventing(true)));
 
         assertThat(result.<String>fold(plan -> plan.successor().host(), refusal -> "REFUSED"))
                 .isEqualTo(expected);
@@ -109,7 +111,7 @@ class CompleteDataTest {
     @ParameterizedTest
     @CsvSource({"+ b filtered, b", "+ b filtered rule=prefer;+ c errant=1, c"})
     void filteredReplicasRankLastWhenAllowed(String replicas, String expected) {
-        assertThat(Plans.plan(drawing(";" + replicas), policyWith(LastResort.DEFAULT.allowingFiltered(true)))
+        assertThat(Plans.plan(topologyText(";" + replicas), policyWith(LastResort.DEFAULT.allowingFiltered(true)))
                         .successor())
                 .isEqualTo(key(expected));
     }
@@ -118,11 +120,12 @@ class CompleteDataTest {
         return RecoveryPolicy.DEFAULT.with(RecoveryPolicy.Constraints.NONE.with(lastResort));
     }
 
-    private static PlanResult planWithDesignated(String drawing, String successor) {
-        return new DeadPrimaryPlanner(RecoveryPolicy.DEFAULT).preview(Plans.failure(drawing, Optional.of(successor)));
+    private static PlanResult planWithDesignated(String topologyText, String successor) {
+        return new DeadPrimaryPlanner(RecoveryPolicy.DEFAULT)
+                .preview(Plans.failure(topologyText, Optional.of(successor)));
     }
 
-    private static String drawing(String servers) {
+    private static String topologyText(String servers) {
         return "a primary refused " + servers.replace(';', '\n');
     }
 

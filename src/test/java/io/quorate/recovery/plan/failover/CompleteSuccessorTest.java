@@ -46,8 +46,8 @@ class CompleteSuccessorTest {
             cluster is downtimed | * cluster-downtime=1h;a refused;+ b;+ c                                                         | b
             several channels     | a refused;+ b also-from=x rule=prefer;+ c                                                       | c
             """)
-    void promotesWithoutADonor(String name, String drawing, String successor) {
-        RecoveryPlan plan = Plans.plan(planner.preview(failure(drawing)));
+    void promotesWithoutADonor(String name, String topologyText, String successor) {
+        RecoveryPlan plan = Plans.plan(planner.preview(failure(topologyText)));
 
         assertThat(plan.successor()).isEqualTo(key(successor));
         assertThat(plan.catchUp().isEmpty()).isTrue();
@@ -62,21 +62,22 @@ class CompleteSuccessorTest {
     }
 
     @Test
-    void onlyAnOperatorAcceptsAGapAndOnlyWithoutACompleteCandidate() {
-        RecoveryPolicy tolerant = RecoveryPolicy.DEFAULT.with(
+    void acceptsAGapOnlyIfTheReplicaIsDesignatedAndNoCandidateIsComplete() {
+        RecoveryPolicy allowFiltered = RecoveryPolicy.DEFAULT.with(
                 RecoveryPolicy.DEFAULT.constraints().with(LastResort.DEFAULT.allowingFiltered(true)));
 
-        assertThat(new DeadPrimaryPlanner(tolerant).preview(failure(WITH_GAP))).isInstanceOf(Refusal.class);
+        assertThat(new DeadPrimaryPlanner(allowFiltered).preview(failure(WITH_GAP)))
+                .isInstanceOf(Refusal.class);
         assertThat(planWithDesignated(WITH_GAP)).isInstanceOf(RecoveryPlan.class);
         assertThat(planWithDesignated(WITH_GAP + ";+ c gtid=0-2-37,0-1-42")).isInstanceOf(Refusal.class);
     }
 
     @Test
     void aTakeoverNeverAcceptsAGap() {
-        TakeoverCandidates choice = new TakeoverCandidates(
+        TakeoverCandidates candidates = new TakeoverCandidates(
                 failure(WITH_GAP.replace(" refused", "")).topology(), key("a"), RecoveryPolicy.DEFAULT);
 
-        assertThat(choice.blockingObjections(key("b"))).hasSize(1);
+        assertThat(candidates.blockingObjections(key("b"))).hasSize(1);
     }
 
     @ParameterizedTest
@@ -91,7 +92,7 @@ class CompleteSuccessorTest {
                 failure("* mariadb;a refused gtid=0-9-37,0-1-42;+ b rule=prefer gtid=0-9-7;+ c gtid=0-9-37,0-1-42");
         ReplicaPosition after = new ReplicaPosition(key("b"), List.of(), Optional.of(GtidSet.parse(executed)));
 
-        assertThat(planner.shortfall(failure, measured(failure), after).isEmpty())
+        assertThat(planner.shortfall(failure, measure(failure), after).isEmpty())
                 .isEqualTo(isComplete);
     }
 
@@ -107,35 +108,38 @@ class CompleteSuccessorTest {
     void replacesAStalledCandidateOnlyIfNoMoreTransactionsAreLost(String name, String others, String next) {
         PrimaryFailure failure = failure("a refused;+ b rule=prefer gtid=1-990 retrieved=1-1000;" + others);
 
-        assertThat(afterStall(failure, measured(failure)).map(InstanceKey::host).orElse(""))
+        assertThat(successorAfterStall(failure, measure(failure))
+                        .map(InstanceKey::host)
+                        .orElse(""))
                 .isEqualTo(next);
     }
 
     @Test
-    void candidatesThatApplyTheSameLargeTransactionDoNotTakeTurns() {
-        String applying = "a refused;+ b rule=prefer gtid=1-999 retrieved=1-1000;+ c gtid=1-999 retrieved=1-1000";
-        PrimaryFailure failure = failure(applying);
-        Map<InstanceKey, String> earlier = Map.of(key("b"), "stalled");
-        Measurement finished = measured(failure("a refused;+ b;+ c gtid=1-999 retrieved=1-1000"));
+    void switchesBackToAStalledCandidateOnlyIfItHasAppliedTheLargeTransaction() {
+        String topologyText = "a refused;+ b rule=prefer gtid=1-999 retrieved=1-1000;+ c gtid=1-999 retrieved=1-1000";
+        PrimaryFailure failure = failure(topologyText);
+        Map<InstanceKey, String> stalledCandidates = Map.of(key("b"), "stalled");
+        Measurement finished = measure(failure("a refused;+ b;+ c gtid=1-999 retrieved=1-1000"));
         RecoveryPlan second =
-                Plans.plan(planner.decide(failure, measured(failure).withStalled(earlier)));
+                Plans.plan(planner.decide(failure, measure(failure).withStalled(stalledCandidates)));
         StalledCatchUp stall = new StalledCatchUp(planner, failure, second);
 
         assertThat(second.successor()).isEqualTo(key("c"));
-        assertThat(stall.alternative(measured(failure).withStalled(earlier), "stalled"))
+        assertThat(stall.alternative(measure(failure).withStalled(stalledCandidates), "stalled"))
                 .isEmpty();
-        assertThat(stall.alternative(finished.withStalled(earlier), "stalled")
-                        .map(now -> Plans.plan(planner.decide(failure, now)).successor()))
+        assertThat(stall.alternative(finished.withStalled(stalledCandidates), "stalled")
+                        .map(measurement ->
+                                Plans.plan(planner.decide(failure, measurement)).successor()))
                 .contains(key("b"));
     }
 
     @Test
-    void semiSyncIsDisabledOnlyWhereNoReplicaAcknowledges() {
+    void disablesSemiSyncOnlyOnBlockedServersWithoutSemiSyncReplicas() {
         Map<InstanceKey, Blockage> waiting =
                 Map.of(key("b"), Blockage.SEMI_SYNC_WAIT, key("c"), Blockage.SEMI_SYNC_WAIT);
-        String drawing = "a refused\n+ b semi-sync-active\n+ c semi-sync-active clients=1\n+ d semi-sync-active";
+        String topologyText = "a refused\n+ b semi-sync-active\n+ c semi-sync-active clients=1\n+ d semi-sync-active";
 
-        assertThat(SemiSyncRelease.plan(Topologies.parse(drawing), waiting).servers())
+        assertThat(SemiSyncRelease.plan(Topologies.parse(topologyText), waiting).servers())
                 .containsExactly(key("b"));
     }
 
@@ -154,23 +158,23 @@ class CompleteSuccessorTest {
                 .contains(new Step.SetSemiSync(key("b"), Step.SetSemiSync.Side.SOURCE, true));
     }
 
-    private Optional<InstanceKey> afterStall(PrimaryFailure failure, Measurement now) {
-        RecoveryPlan plan = Plans.plan(planner.decide(failure, now));
+    private Optional<InstanceKey> successorAfterStall(PrimaryFailure failure, Measurement measurement) {
+        RecoveryPlan plan = Plans.plan(planner.decide(failure, measurement));
         assertThat(plan.successor()).isEqualTo(key("b"));
         return new StalledCatchUp(planner, failure, plan)
-                .alternative(now, "stalled")
+                .alternative(measurement, "stalled")
                 .map(other -> Plans.plan(planner.decide(failure, other)).successor());
     }
 
-    private PlanResult planWithDesignated(String drawing) {
-        return planner.preview(Plans.failure(drawing.replace(';', '\n'), Optional.of("b")));
+    private PlanResult planWithDesignated(String topologyText) {
+        return planner.preview(Plans.failure(topologyText.replace(';', '\n'), Optional.of("b")));
     }
 
-    private static PrimaryFailure failure(String drawing) {
-        return Plans.failure(drawing.replace(';', '\n'));
+    private static PrimaryFailure failure(String topologyText) {
+        return Plans.failure(topologyText.replace(';', '\n'));
     }
 
-    private static Measurement measured(PrimaryFailure failure) {
+    private static Measurement measure(PrimaryFailure failure) {
         Map<InstanceKey, ReplicaPosition> replicaPositions = new HashMap<>();
         failure.topology()
                 .replicasOf(failure.failed())

@@ -147,14 +147,15 @@ class DeadPrimaryPlannerTest {
 
     @Test
     void detectsErrantTransactionsWrittenSinceTheLastProbe() {
-        String text = "db1 primary refused gtid=1-900\n+ db2 gtid=1-900\n+ db3 gtid=1-900";
-        PrimaryFailure failure = Plans.failure(text);
-        PrimaryFailure written = Plans.failure(text.replace("+ db2 gtid=1-900", "+ db2 gtid=1-900,db2:1"));
+        String topologyText = "db1 primary refused gtid=1-900\n+ db2 gtid=1-900\n+ db3 gtid=1-900";
+        PrimaryFailure failure = Plans.failure(topologyText);
+        PrimaryFailure withErrantWrite =
+                Plans.failure(topologyText.replace("+ db2 gtid=1-900", "+ db2 gtid=1-900,db2:1"));
         RecoveryPlan plan = Plans.plan(new DeadPrimaryPlanner(DEFAULT)
                 .decide(
                         failure,
                         Measurement.of(Map.of(
-                                key("db2"), position(written, "db2"),
+                                key("db2"), position(withErrantWrite, "db2"),
                                 key("db3"), position(failure, "db3")))));
         assertThat(plan.successor()).isEqualTo(key("db3"));
         assertThat(reasonAgainst(plan, "db2")).contains("errant");
@@ -175,18 +176,18 @@ class DeadPrimaryPlannerTest {
 
     @Test
     void reportsTransactionsThatOnlyADelayedReplicaReceived() {
-        String text = """
+        String topologyText = """
                 db1 primary refused
                 + db2 delay=3600s gtid=1-100 retrieved=1-902
                 + db3 gtid=1-900
                 """;
-        assertThat(plan(text).lossNotes())
+        assertThat(plan(topologyText).lossNotes())
                 .containsExactly(
                         "2 transactions that db2:3306 received cannot be copied from it and will stay only there:"
                                 + " 00000000-0000-0000-0000-000000000001:901-902");
-        Refusal strict = Plans.refusal(text, DEFAULT.with(Constraints.NONE.withRefusalOfKnownLoss(true)));
-        assertThat(strict.reasons())
-                .containsExactly(plan(text).lossNotes().get(0) + " (FailMasterPromotionOnKnownLoss)");
+        Refusal refusal = Plans.refusal(topologyText, DEFAULT.with(Constraints.NONE.withRefusalOfKnownLoss(true)));
+        assertThat(refusal.reasons())
+                .containsExactly(plan(topologyText).lossNotes().get(0) + " (FailMasterPromotionOnKnownLoss)");
     }
 
     @Test
@@ -203,13 +204,13 @@ class DeadPrimaryPlannerTest {
 
     @Test
     void aReplicaInAForbiddenDataCenterStillServesAsADonor() {
-        String text = """
+        String topologyText = """
                 db1 primary refused dc=ny gtid=1-905
                 + db2 dc=sf gtid=1-905
                 + db3 dc=ny gtid=1-900
                 """;
-        assertThat(plan(text).successor()).isEqualTo(key("db2"));
-        RecoveryPlan sameDataCenter = Plans.plan(text, DEFAULT.with(Constraints.NONE.withSameDataCenter(true)));
+        assertThat(plan(topologyText).successor()).isEqualTo(key("db2"));
+        RecoveryPlan sameDataCenter = Plans.plan(topologyText, DEFAULT.with(Constraints.NONE.withSameDataCenter(true)));
         assertThat(sameDataCenter.successor()).isEqualTo(key("db3"));
         assertThat(sameDataCenter.untilWritable().toString()).startsWith("1. Let db3:3306 catch up from db2:3306");
         assertThat(reasonAgainst(sameDataCenter, "db2"))
@@ -243,10 +244,10 @@ class DeadPrimaryPlannerTest {
                   + db4
                 + db3 stopped
                 """));
-        String text = preparation.foldPreparation(
+        String planText = preparation.foldPreparation(
                 freeze -> freeze.plan() + "undone by\n" + freeze.undo(),
                 refusal -> refusal.reasons().toString());
-        assertThat(text).isEqualTo("""
+        assertThat(planText).isEqualTo("""
                 1. Stop the replicas' I/O threads and read their positions
                    db2:3306: stop the I/O thread
                    db2:3306: read replication position
@@ -300,30 +301,34 @@ class DeadPrimaryPlannerTest {
 
     @Test
     void lagLimitsAndHostFiltersExcludeCandidates() {
-        String text = "db1 primary refused\n+ db2 lag=700s gtid=1-905\n+ db3 lag=3s gtid=1-900";
-        assertThat(Plans.plan(text, DEFAULT.with(Constraints.NONE.withLagLimit(Optional.of(Duration.ofMinutes(10)))))
+        String topologyText = "db1 primary refused\n+ db2 lag=700s gtid=1-905\n+ db3 lag=3s gtid=1-900";
+        assertThat(Plans.plan(
+                                topologyText,
+                                DEFAULT.with(Constraints.NONE.withLagLimit(Optional.of(Duration.ofMinutes(10)))))
                         .successor())
                 .isEqualTo(key("db3"));
         assertThat(Plans.plan(
-                                text,
+                                topologyText,
                                 DEFAULT.with(Constraints.NONE.withIgnoredHosts(List.of(UserPattern.compile("db2:")))))
                         .successor())
                 .isEqualTo(key("db3"));
-        assertThat(Plans.plan(text, DEFAULT).successor()).isEqualTo(key("db2"));
+        assertThat(Plans.plan(topologyText, DEFAULT).successor()).isEqualTo(key("db2"));
     }
 
     @Test
     void anUnknownLagIsNotWithinTheLimit() {
-        String text = "db1 primary refused\n+ db2 lag=unknown\n+ db3 lag=1s";
-        assertThat(Plans.plan(text, DEFAULT.with(Constraints.NONE.withLagLimit(Optional.of(Duration.ofMinutes(10)))))
+        String topologyText = "db1 primary refused\n+ db2 lag=unknown\n+ db3 lag=1s";
+        assertThat(Plans.plan(
+                                topologyText,
+                                DEFAULT.with(Constraints.NONE.withLagLimit(Optional.of(Duration.ofMinutes(10)))))
                         .successor())
                 .isEqualTo(key("db3"));
     }
 
     @Test
     void unappliedRelayLogsExcludeACandidateIfThePolicySaysSo() {
-        String text = "db1 primary refused\n+ db2 gtid=1-890 retrieved=1-905\n+ db3 gtid=1-900";
-        RecoveryPlan plan = Plans.plan(text, DEFAULT.with(Constraints.NONE.withRelayLogs(RelayLogs.REFUSE)));
+        String topologyText = "db1 primary refused\n+ db2 gtid=1-890 retrieved=1-905\n+ db3 gtid=1-900";
+        RecoveryPlan plan = Plans.plan(topologyText, DEFAULT.with(Constraints.NONE.withRelayLogs(RelayLogs.REFUSE)));
         assertThat(plan.successor()).isEqualTo(key("db3"));
         assertThat(plan.untilWritable().toString()).contains("catch up from db2:3306");
     }
@@ -336,16 +341,16 @@ class DeadPrimaryPlannerTest {
     }
 
     @Test
-    void aDesignatedSuccessorMayBeErrantButNotMustNotOrUnknown() {
-        String text = "db1 primary refused\n+ db2 gtid=1-900 errant=1-2\n+ db3 gtid=1-905\n+ db4 rule=must_not";
+    void acceptsAnErrantDesignatedSuccessorButRefusesAMustNotOrUnknownServer() {
+        String topologyText = "db1 primary refused\n+ db2 gtid=1-900 errant=1-2\n+ db3 gtid=1-905\n+ db4 rule=must_not";
         DeadPrimaryPlanner planner = new DeadPrimaryPlanner(DEFAULT);
-        RecoveryPlan chosen = Plans.plan(planner.preview(Plans.failure(text, Optional.of("db2"))));
-        assertThat(chosen.successor()).isEqualTo(key("db2"));
-        assertThat(chosen.verdicts().get(0).reasons()).first().isEqualTo("an operator requested it");
-        assertThat(Plans.refusal(planner.preview(Plans.failure(text, Optional.of("db4"))))
+        RecoveryPlan designatedPlan = Plans.plan(planner.preview(Plans.failure(topologyText, Optional.of("db2"))));
+        assertThat(designatedPlan.successor()).isEqualTo(key("db2"));
+        assertThat(designatedPlan.verdicts().get(0).reasons()).first().isEqualTo("an operator requested it");
+        assertThat(Plans.refusal(planner.preview(Plans.failure(topologyText, Optional.of("db4"))))
                         .reasons())
                 .contains("db4:3306 was requested, but its promotion rule is must_not");
-        assertThat(Plans.refusal(planner.preview(Plans.failure(text, Optional.of("db9"))))
+        assertThat(Plans.refusal(planner.preview(Plans.failure(topologyText, Optional.of("db9"))))
                         .reasons())
                 .contains("db9:3306 is not a reachable replica of the failed server");
     }
@@ -356,12 +361,14 @@ class DeadPrimaryPlannerTest {
         Measurement measured =
                 Measurement.of(Map.of(key("db2"), position(failure, "db2"), key("db3"), position(failure, "db3")));
         DeadPrimaryPlanner planner = new DeadPrimaryPlanner(DEFAULT);
-        RecoveryPlan slow = Plans.plan(planner.decide(failure, measured.withRuledOut(key("db2"), "it did not stop")));
-        assertThat(slow.successor()).isEqualTo(key("db3"));
-        assertThat(slow.untilWritable().toString()).contains("catch up from db2:3306");
-        RecoveryPlan gone = Plans.plan(planner.decide(failure, measured.withFailure(key("db2"), "connection refused")));
-        assertThat(gone.lost()).containsEntry(key("db2"), "connection refused");
-        assertThat(gone.untilWritable().toString()).doesNotContain("catch up");
+        RecoveryPlan planAfterRuleOut =
+                Plans.plan(planner.decide(failure, measured.withRuledOut(key("db2"), "it did not stop")));
+        assertThat(planAfterRuleOut.successor()).isEqualTo(key("db3"));
+        assertThat(planAfterRuleOut.untilWritable().toString()).contains("catch up from db2:3306");
+        RecoveryPlan planAfterFailure =
+                Plans.plan(planner.decide(failure, measured.withFailure(key("db2"), "connection refused")));
+        assertThat(planAfterFailure.lost()).containsEntry(key("db2"), "connection refused");
+        assertThat(planAfterFailure.untilWritable().toString()).doesNotContain("catch up");
     }
 
     @Test
@@ -393,7 +400,7 @@ class DeadPrimaryPlannerTest {
     }
 
     @Test
-    void semiSyncIsSwitchedOnBeforeTheFirstWriteWhereTheServerHasAPriority() {
+    void enablesSemiSyncBeforeTheFirstWriteIfTheSuccessorHasASemiSyncPriority() {
         RecoveryPlan plan = plan("db1 primary refused\n+ db2 semi-sync-replica priority=1");
         assertThat(plan.untilWritable().toString()).endsWith("""
                            db2:3306: enable semi-sync as source
@@ -405,10 +412,12 @@ class DeadPrimaryPlannerTest {
     @Test
     void theNewPrimaryInheritsSemiSyncIfAnotherReplicaCanAcknowledge() {
         String step = "db2:3306: enable semi-sync as source";
-        String dead = "db1 primary refused semi-sync-source\n+ db2 semi-sync-replica\n";
-        assertThat(plan(dead + "+ db3 semi-sync-replica").untilWritable().toString())
+        String deadPrimaryAndDb2 = "db1 primary refused semi-sync-source\n+ db2 semi-sync-replica\n";
+        assertThat(plan(deadPrimaryAndDb2 + "+ db3 semi-sync-replica")
+                        .untilWritable()
+                        .toString())
                 .contains(step);
-        assertThat(plan(dead + "+ db3").untilWritable().toString()).doesNotContain(step);
+        assertThat(plan(deadPrimaryAndDb2 + "+ db3").untilWritable().toString()).doesNotContain(step);
         assertThat(plan("db1 primary refused\n+ db2 semi-sync-replica\n+ db3 semi-sync-replica")
                         .untilWritable()
                         .toString())
@@ -417,17 +426,17 @@ class DeadPrimaryPlannerTest {
 
     @Test
     void onlyStopsOrDetachesTheSuccessorWhenPromotionIsDisabled() {
-        String text = "db1 primary refused\n+ db2";
-        RecoveryPlan stopped = Plans.plan(text, DEFAULT.with(new RecoveryPolicy.Promotion(false, false)));
+        String topologyText = "db1 primary refused\n+ db2";
+        RecoveryPlan stopped = Plans.plan(topologyText, DEFAULT.with(new RecoveryPolicy.Promotion(false, false)));
         assertThat(stopped.untilWritable().toString())
                 .isEqualTo("1. Promote db2:3306\n   db2:3306: stop replication\n");
         assertThat(stopped.fencing().isEmpty()).isTrue();
-        RecoveryPlan detached = Plans.plan(text, DEFAULT.with(new RecoveryPolicy.Promotion(false, true)));
+        RecoveryPlan detached = Plans.plan(topologyText, DEFAULT.with(new RecoveryPolicy.Promotion(false, true)));
         assertThat(detached.untilWritable().toString()).endsWith("db2:3306: detach it from db1:3306\n");
     }
 
-    private static RecoveryPlan plan(String text) {
-        return Plans.plan(text, DEFAULT);
+    private static RecoveryPlan plan(String topologyText) {
+        return Plans.plan(topologyText, DEFAULT);
     }
 
     private static ReplicaPosition position(PrimaryFailure failure, String name) {

@@ -47,8 +47,8 @@ class LastWritesTest {
                 """, unknown)).isFalse();
     }
 
-    private static boolean isReceived(String drawing, LastWrites lastWrites) {
-        PrimaryFailure failure = Plans.failure(drawing).withLastWrites(lastWrites);
+    private static boolean isReceived(String topologyText, LastWrites lastWrites) {
+        PrimaryFailure failure = Plans.failure(topologyText).withLastWrites(lastWrites);
         return failure.isReceivedBy(ReplicaPosition.of(failure.topology()
                 .member(Topologies.key("db2"))
                 .orElseThrow()

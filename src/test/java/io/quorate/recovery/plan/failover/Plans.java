@@ -20,8 +20,8 @@ final class Plans {
 
     private Plans() {}
 
-    static RecoveryPlan plan(String text, RecoveryPolicy policy) {
-        return plan(result(text, policy));
+    static RecoveryPlan plan(String topologyText, RecoveryPolicy policy) {
+        return plan(result(topologyText, policy));
     }
 
     static RecoveryPlan plan(PlanResult result) {
@@ -30,8 +30,8 @@ final class Plans {
         });
     }
 
-    static Refusal refusal(String text, RecoveryPolicy policy) {
-        return refusal(result(text, policy));
+    static Refusal refusal(String topologyText, RecoveryPolicy policy) {
+        return refusal(result(topologyText, policy));
     }
 
     static Refusal refusal(PlanResult result) {
@@ -42,12 +42,12 @@ final class Plans {
                 refusal -> refusal);
     }
 
-    static PlanResult result(String text, RecoveryPolicy policy) {
-        return new DeadPrimaryPlanner(policy).preview(failure(text));
+    static PlanResult result(String topologyText, RecoveryPolicy policy) {
+        return new DeadPrimaryPlanner(policy).preview(failure(topologyText));
     }
 
-    static CandidateSet candidates(String text) {
-        PrimaryFailure failure = failure(text);
+    static CandidateSet candidates(String topologyText) {
+        PrimaryFailure failure = failure(topologyText);
         Map<InstanceKey, ReplicaPosition> replicaPositions = new HashMap<>();
         failure.topology()
                 .members()
@@ -55,12 +55,12 @@ final class Plans {
         return CandidateSet.of(failure, replicaPositions);
     }
 
-    static PrimaryFailure failure(String text) {
-        return failure(text, Optional.empty());
+    static PrimaryFailure failure(String topologyText) {
+        return failure(topologyText, Optional.empty());
     }
 
-    static PrimaryFailure failure(String text, Optional<String> designated) {
-        Topology topology = Topologies.parse(text);
+    static PrimaryFailure failure(String topologyText, Optional<String> designated) {
+        Topology topology = Topologies.parse(topologyText);
         InstanceKey failed = InstanceKey.parse(topology.name()).orElseThrow();
         return new PrimaryFailure(topology, failed, designated.map(Topologies::key));
     }

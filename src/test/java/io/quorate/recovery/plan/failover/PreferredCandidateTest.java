@@ -36,7 +36,8 @@ class PreferredCandidateTest {
             String rule6,
             String rule7,
             String expected) {
-        String text = """
+        String topologyText =
+                """
                 * version=5.7.22 env=prod
                 db3 primary refused dc=%s gtid=1-100
                 + db4 dc=%s gtid=1-100 %s
@@ -44,7 +45,7 @@ class PreferredCandidateTest {
                 + db6 dc=%s gtid=1-90 no-binlog %s
                 + db7 dc=%s gtid=1-90 %s
                 """.formatted(dc3, dc4, rule(rule4), dc5, rule(rule5), dc6, rule(rule6), dc7, rule(rule7));
-        assertThat(Plans.plan(text, RecoveryPolicy.DEFAULT).successor())
+        assertThat(Plans.plan(topologyText, RecoveryPolicy.DEFAULT).successor())
                 .as(scenario)
                 .isEqualTo(Topologies.key(expected));
     }

@@ -120,32 +120,32 @@ class WithoutGtidTest {
 
     @Test
     void appliesRelayLogsBeforeRepointingOnlyWithoutPseudoGtid() {
-        String text = """
+        String topologyText = """
                 * no-gtid pseudo-gtid
                 db1 primary refused
                 + db2 io-error read=log.000007:900
                 + db3 io-error read=log.000007:900 exec=log.000007:400
                 """;
-        assertThat(Plans.plan(text, WITHOUT_PSEUDO_GTID).repointing().toString())
+        assertThat(Plans.plan(topologyText, WITHOUT_PSEUDO_GTID).repointing().toString())
                 .contains("""
                            db3:3306: wait until its relay logs are applied (at most 600 s)
                            db3:3306: stop replication
                            db3:3306: replicate from db2:3306 starting at the end of db2:3306's binary log
                         """);
-        assertThat(Plans.plan(text, WITH_PSEUDO_GTID).repointing().toString())
+        assertThat(Plans.plan(topologyText, WITH_PSEUDO_GTID).repointing().toString())
                 .doesNotContain("wait until")
                 .contains("find its position");
     }
 
     @Test
     void reportsEventsThatOnlyAnIneligibleReplicaReceived() {
-        String text = """
+        String topologyText = """
                 * no-gtid
                 db1 primary refused
                 + db2 io-error read=log.000007:900
                 + db3 io-error read=log.000007:1200 rule=must_not
                 """;
-        RecoveryPlan plan = Plans.plan(text, WITHOUT_PSEUDO_GTID);
+        RecoveryPlan plan = Plans.plan(topologyText, WITHOUT_PSEUDO_GTID);
         assertThat(plan.successor()).isEqualTo(key("db2"));
         assertThat(plan.lossNotes())
                 .containsExactly("300 bytes of binary log that db3:3306 received cannot be copied from it and will stay"
@@ -155,8 +155,9 @@ class WithoutGtidTest {
                         key("db3"),
                         "it has 300 bytes of binary log that db2:3306 cannot get: from log.000007:900 to"
                                 + " log.000007:1200 in the binary log of db1:3306"));
-        RecoveryPolicy strict = WITHOUT_PSEUDO_GTID.with(RecoveryPolicy.Constraints.NONE.withRefusalOfKnownLoss(true));
-        assertThat(Plans.refusal(text, strict).reasons())
+        RecoveryPolicy refuseKnownLoss =
+                WITHOUT_PSEUDO_GTID.with(RecoveryPolicy.Constraints.NONE.withRefusalOfKnownLoss(true));
+        assertThat(Plans.refusal(topologyText, refuseKnownLoss).reasons())
                 .containsExactly(plan.lossNotes().get(0) + " (FailMasterPromotionOnKnownLoss)");
     }
 
@@ -212,7 +213,7 @@ class WithoutGtidTest {
     /** A writable co-primary may have logged writes that never reached the dead primary's replicas. */
     @Test
     void replicasAreLostWhenThePromotedCoPrimaryWasWritable() {
-        String text = """
+        String topologyText = """
                 * no-gtid
                 db1 co-primary=db2 refused
                 + db2 io-error read=log.000007:900 %s
@@ -220,11 +221,11 @@ class WithoutGtidTest {
                 """;
         DeadPrimaryPlanner planner = new DeadPrimaryPlanner(WITHOUT_PSEUDO_GTID);
         RecoveryPlan readOnlyPlan = Plans.plan(planner.preview(
-                Plans.failure(text.formatted("read-only")).ofCoPrimary(WITHOUT_PSEUDO_GTID, List.of())));
+                Plans.failure(topologyText.formatted("read-only")).ofCoPrimary(WITHOUT_PSEUDO_GTID, List.of())));
         assertThat(readOnlyPlan.successor()).isEqualTo(key("db2"));
         assertThat(readOnlyPlan.repointing().toString()).contains("starting at the end of db2:3306's binary log");
-        RecoveryPlan writablePlan = Plans.plan(
-                planner.preview(Plans.failure(text.formatted("writable")).ofCoPrimary(WITHOUT_PSEUDO_GTID, List.of())));
+        RecoveryPlan writablePlan = Plans.plan(planner.preview(
+                Plans.failure(topologyText.formatted("writable")).ofCoPrimary(WITHOUT_PSEUDO_GTID, List.of())));
         assertThat(writablePlan.successor()).isEqualTo(key("db2"));
         assertThat(writablePlan.lost()).containsOnlyKeys(key("db3"));
     }

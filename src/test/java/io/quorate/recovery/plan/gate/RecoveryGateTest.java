@@ -61,7 +61,7 @@ class RecoveryGateTest {
 
     @ParameterizedTest
     @CsvSource({"FENCE_PENDING, false", "FENCED, false", "RELEASED, true"})
-    void anOperatorCannotRecoverAFencedServerBesideItsSuccessor(ServerStatus.State state, boolean expected) {
+    void anOperatorCannotRecoverAFencedServerUntilItIsReleased(ServerStatus.State state, boolean expected) {
         ServerStatus status = ServerStatus.initial(
                 earlierRecovery("acknowledged"), Topologies.key("db1"), Topologies.key("db3"), state, NOW);
         RecoveryGate.GateState gateState = new RecoveryGate.GateState(false, List.of(), Map.of(status.key(), status));
@@ -166,9 +166,9 @@ class RecoveryGateTest {
     /** A recovery that changed nothing blocks for a fixed 30 s, which no setting controls. */
     @Test
     void theBriefBlockAfterAVetoNamesNoSetting() {
-        RecoveryRecord vetoed = record("db1", NOW.minusSeconds(10))
+        RecoveryRecord vetoed = runningRecovery("db1", NOW.minusSeconds(10))
                 .resolved(RecoveryRecord.Result.failed(List.of("vetoed")), NOW.minusSeconds(5));
-        Check earlier = Check.firstFailed(RecoveryGate.checks(
+        Check failedCheck = Check.firstFailed(RecoveryGate.checks(
                         failure("db1"),
                         rule(ClusterFilter.ALL),
                         Topologies.parse(DEAD_PRIMARY),
@@ -176,8 +176,8 @@ class RecoveryGateTest {
                         false,
                         NOW))
                 .orElseThrow();
-        assertThat(earlier.gate()).isEqualTo(Gate.EARLIER_RECOVERY);
-        assertThat(earlier.setBy()).isEmpty();
+        assertThat(failedCheck.gate()).isEqualTo(Gate.EARLIER_RECOVERY);
+        assertThat(failedCheck.setBy()).isEmpty();
     }
 
     @Test
@@ -204,7 +204,7 @@ class RecoveryGateTest {
                 "RecoverNonWriteableMaster",
                 Optional.empty(),
                 false);
-        RecoveryRecord replaced = ended(record("db1", NOW.minusSeconds(60)), "db2");
+        RecoveryRecord replaced = ended(runningRecovery("db1", NOW.minusSeconds(60)), "db2");
         RecoveryGate.Answer answer = RecoveryGate.evaluate(
                 failure("db1"),
                 writabilityRule,
@@ -216,11 +216,11 @@ class RecoveryGateTest {
                 .contains("db1:3306 was replaced by db2:3306 in recovery 7 of db1:3306 (DeadMaster)");
     }
 
-    private static RecoveryGate.Answer evaluate(String text, boolean forced) {
+    private static RecoveryGate.Answer evaluate(String topologyText, boolean forced) {
         return RecoveryGate.evaluate(
                 failure("db1"),
                 rule(ClusterFilter.ALL),
-                Topologies.parse(text),
+                Topologies.parse(topologyText),
                 new RecoveryGate.GateState(false, List.of()),
                 forced,
                 NOW);
@@ -231,21 +231,21 @@ class RecoveryGateTest {
                 failure("db1"), rule(ClusterFilter.ALL), Topologies.parse(DEAD_PRIMARY), gateState, forced, NOW);
     }
 
-    private static RecoveryRecord earlierRecovery(String how) {
-        return switch (how) {
-            case "running" -> record("db1", NOW.minusSeconds(60));
-            case "running for two hours" -> record("db1", NOW.minusSeconds(7200));
-            case "ended a minute ago" -> ended(record("db1", NOW.minusSeconds(60)), "db2");
-            case "ended two hours ago" -> ended(record("db1", NOW.minusSeconds(7200)), "db2");
+    private static RecoveryRecord earlierRecovery(String history) {
+        return switch (history) {
+            case "running" -> runningRecovery("db1", NOW.minusSeconds(60));
+            case "running for two hours" -> runningRecovery("db1", NOW.minusSeconds(7200));
+            case "ended a minute ago" -> ended(runningRecovery("db1", NOW.minusSeconds(60)), "db2");
+            case "ended two hours ago" -> ended(runningRecovery("db1", NOW.minusSeconds(7200)), "db2");
             case "acknowledged" ->
-                ended(record("db1", NOW.minusSeconds(60)), "db2")
+                ended(runningRecovery("db1", NOW.minusSeconds(60)), "db2")
                         .acknowledged(new RecoveryRecord.Acknowledgement("me", "seen", NOW));
-            case "promoted the failed one" -> ended(record("db0", NOW.minusSeconds(60)), "db1");
-            default -> ended(record("db7", NOW.minusSeconds(60)), "db8");
+            case "promoted the failed one" -> ended(runningRecovery("db0", NOW.minusSeconds(60)), "db1");
+            default -> ended(runningRecovery("db7", NOW.minusSeconds(60)), "db8");
         };
     }
 
-    private static RecoveryRecord record(String failed, Instant started) {
+    private static RecoveryRecord runningRecovery(String failed, Instant started) {
         return new RecoveryRecord(
                 7,
                 "u7",

@@ -27,13 +27,13 @@ import java.util.stream.Stream;
 /** For each gate, a cluster whose recovery only that gate blocks. */
 final class FailedGateFixtures {
 
-    private static final String DEAD = "db1 primary refused\n+ db2 io-error\n+ db3 io-error";
+    private static final String DEAD_PRIMARY = "db1 primary refused\n+ db2 io-error\n+ db3 io-error";
     private static final String READ_ONLY_PRIMARY = "db1 primary read-only\n+ db2\n+ db3";
     private static final RecoveryGate.GateState EMPTY_GATE_STATE = new RecoveryGate.GateState(false, List.of());
 
     private FailedGateFixtures() {}
 
-    static Check example(Gate gate) {
+    static Check checkFor(Gate gate) {
         ReadinessForecast readinessForecast = blockedBy(gate).currentFailures().get(0);
         return readinessForecast.checks().stream()
                 .filter(check -> check.gate() == gate)
@@ -49,36 +49,38 @@ final class FailedGateFixtures {
                         + "+ db3 io-stopped sql-stopped");
             case IGNORED_HOST ->
                 evaluator(
-                        DEAD,
+                        DEAD_PRIMARY,
                         ReadinessFixtures.RECOVER_ALL,
                         analysis(List.of(UserPattern.compile("^db1$"))),
                         EMPTY_GATE_STATE);
-            case RUNNING_RECOVERY -> after(record("db9"));
+            case RUNNING_RECOVERY -> withEarlierRecovery(runningRecovery("db9"));
             case KIND_SWITCH -> lockedSemiSync();
             case GLOBAL_SWITCH ->
                 evaluator(
-                        DEAD,
+                        DEAD_PRIMARY,
                         ReadinessFixtures.RECOVER_ALL,
                         AnalysisSettings.DEFAULT,
                         new RecoveryGate.GateState(true, List.of()));
-            case CLUSTER_FILTER -> evaluator(DEAD, RecoveryPolicy.DEFAULT, AnalysisSettings.DEFAULT, EMPTY_GATE_STATE);
-            case DOWNTIME -> withDefaults(DEAD.replace("refused", "refused downtime"));
+            case CLUSTER_FILTER ->
+                evaluator(DEAD_PRIMARY, RecoveryPolicy.DEFAULT, AnalysisSettings.DEFAULT, EMPTY_GATE_STATE);
+            case DOWNTIME -> withDefaults(DEAD_PRIMARY.replace("refused", "refused downtime"));
             case MAINTENANCE -> throw new IllegalArgumentException("a server in maintenance is not diagnosed");
             case REPLACED ->
                 evaluator(
                         READ_ONLY_PRIMARY,
                         writabilityPolicy(),
                         analysis(List.of()),
-                        gateState(ended(record("db1"), "db2")));
-            case EARLIER_RECOVERY -> after(ended(record("db9"), "db1"));
-            case LEADER -> ReadinessFixtures.of(DEAD, rules(Optional.empty()), EMPTY_GATE_STATE, Optional.empty());
+                        gateState(ended(runningRecovery("db1"), "db2")));
+            case EARLIER_RECOVERY -> withEarlierRecovery(ended(runningRecovery("db9"), "db1"));
+            case LEADER ->
+                ReadinessFixtures.of(DEAD_PRIMARY, rules(Optional.empty()), EMPTY_GATE_STATE, Optional.empty());
             case AGREEMENT -> refutedByOtherNodes();
             case SUCCESSOR ->
                 withDefaults("db1 primary refused\n+ db2 io-error rule=must_not\n+ db3 io-error no-binlog");
-            case PRIVILEGES -> withDefaults("* lacks=RELOAD\n" + DEAD);
+            case PRIVILEGES -> withDefaults("* lacks=RELOAD\n" + DEAD_PRIMARY);
             case HOOKS ->
                 ReadinessFixtures.of(
-                        DEAD,
+                        DEAD_PRIMARY,
                         rules(Optional.of("'bash' is not on the PATH: the pre-failover hooks would fail and"
                                 + " veto the failover")),
                         EMPTY_GATE_STATE,
@@ -88,10 +90,10 @@ final class FailedGateFixtures {
 
     /** For the last 30 s, commits have needed two acknowledgements and received only one. */
     private static ReadinessEvaluator lockedSemiSync() {
-        String drawing = "db1 primary semi-sync-active wait=2 clients=1\n+ db2 semi-sync-replica\n+ db3\n+ db4";
-        Topology topology = Topologies.parse(drawing);
+        String topologyText = "db1 primary semi-sync-active wait=2 clients=1\n+ db2 semi-sync-replica\n+ db3\n+ db4";
+        Topology topology = Topologies.parse(topologyText);
         AnalysisMemory memory = AnalysisMemory.startingAt(Instant.EPOCH)
-                .after(Topologies.parse(drawing, Topologies.NOW.minusSeconds(30)))
+                .after(Topologies.parse(topologyText, Topologies.NOW.minusSeconds(30)))
                 .after(topology);
         return new ReadinessEvaluator(
                 rules(Optional.empty()),
@@ -115,10 +117,11 @@ final class FailedGateFixtures {
                         ""))
                 .toList();
         Tally tally = new Tally(Topologies.key("db1"), Topologies.NOW, votes, false);
-        ReadinessEvaluator.ClusterSnapshot dead = withDefaults(DEAD).snapshot();
+        ReadinessEvaluator.ClusterSnapshot deadPrimarySnapshot =
+                withDefaults(DEAD_PRIMARY).snapshot();
         NodesReport nodes = new NodesReport(
                 "node1",
-                dead.leader(),
+                deadPrimarySnapshot.leader(),
                 Set.of("DeadMaster"),
                 false,
                 3,
@@ -131,22 +134,22 @@ final class FailedGateFixtures {
         return new ReadinessEvaluator(
                 rules(Optional.empty()),
                 new ReadinessEvaluator.ClusterSnapshot(
-                        dead.topology(),
-                        dead.alias(),
-                        dead.domain(),
-                        dead.diagnoses(),
+                        deadPrimarySnapshot.topology(),
+                        deadPrimarySnapshot.alias(),
+                        deadPrimarySnapshot.domain(),
+                        deadPrimarySnapshot.diagnoses(),
                         EMPTY_GATE_STATE,
-                        dead.leader(),
-                        dead.now(),
+                        deadPrimarySnapshot.leader(),
+                        deadPrimarySnapshot.now(),
                         nodes));
     }
 
     static ReadinessEvaluator duringRecovery() {
-        return after(record("db1"));
+        return withEarlierRecovery(runningRecovery("db1"));
     }
 
     static ReadinessEvaluator afterFailedRecovery() {
-        RecoveryRecord earlier = record("db1");
+        RecoveryRecord earlier = runningRecovery("db1");
         return evaluator(
                 "db1 primary refused\n+ db2 io-error rule=must_not",
                 ReadinessFixtures.RECOVER_ALL,
@@ -156,12 +159,12 @@ final class FailedGateFixtures {
                         Topologies.NOW.minusSeconds(1))));
     }
 
-    private static ReadinessEvaluator withDefaults(String drawing) {
-        return ReadinessFixtures.of(drawing, ReadinessFixtures.RECOVER_ALL);
+    private static ReadinessEvaluator withDefaults(String topologyText) {
+        return ReadinessFixtures.of(topologyText, ReadinessFixtures.RECOVER_ALL);
     }
 
-    private static ReadinessEvaluator after(RecoveryRecord recovery) {
-        return evaluator(DEAD, ReadinessFixtures.RECOVER_ALL, AnalysisSettings.DEFAULT, gateState(recovery));
+    private static ReadinessEvaluator withEarlierRecovery(RecoveryRecord recovery) {
+        return evaluator(DEAD_PRIMARY, ReadinessFixtures.RECOVER_ALL, AnalysisSettings.DEFAULT, gateState(recovery));
     }
 
     private static RecoveryGate.GateState gateState(RecoveryRecord recovery) {
@@ -174,9 +177,9 @@ final class FailedGateFixtures {
     }
 
     private static ReadinessEvaluator evaluator(
-            String drawing, RecoveryPolicy policy, AnalysisSettings analysis, RecoveryGate.GateState gateState) {
+            String topologyText, RecoveryPolicy policy, AnalysisSettings analysis, RecoveryGate.GateState gateState) {
         return ReadinessFixtures.of(
-                drawing, new ReadinessEvaluator.Rules(policy, analysis), gateState, Optional.of("node1"));
+                topologyText, new ReadinessEvaluator.Rules(policy, analysis), gateState, Optional.of("node1"));
     }
 
     private static RecoveryPolicy writabilityPolicy() {
@@ -206,7 +209,7 @@ final class FailedGateFixtures {
     }
 
     /** A running recovery that started a minute ago. */
-    static RecoveryRecord record(String failed) {
+    static RecoveryRecord runningRecovery(String failed) {
         return new RecoveryRecord(
                 7,
                 "u7",

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PredictionTest {
 
     private static final String LOSSLESS = "semi-sync-active semi-sync-timeout=2h";
-    private static final List<String> TRAITS = List.of(
+    private static final List<String> REPLICA_ATTRIBUTES = List.of(
             "",
             "",
             "",
@@ -54,7 +54,8 @@ class PredictionTest {
             LOSSLESS clients=2;+ b ACK filtered;+ c ACK          | NOT_READY | UNRECEIVED_BY_DONORS | CANNOT_ACKNOWLEDGE
             LOSSLESS clients=1;+ b ACK LOSSLESS                  | NOT_READY | UNRECEIVED           | CANNOT_ACKNOWLEDGE
             """)
-    void statesTheLossAndTheStallCase(String servers, Readiness.State state, MaxLoss loss, StallPolicy.Case stall) {
+    void reportsTheMaximumLossAndTheStallPolicy(
+            String servers, Readiness.State state, MaxLoss loss, StallPolicy.Case stall) {
         Readiness readiness = readiness(servers.replace("LOSSLESS", LOSSLESS).replace("ACK", "semi-sync-replica"));
 
         assertThat(readiness.state()).isEqualTo(state);
@@ -84,59 +85,62 @@ class PredictionTest {
     /** Positions at the last probes and at the crash are independent random values, as they would be under load. */
     @Test
     void thePredictionHoldsWhicheverReplicaIsAheadAtTheCrash() {
-        int ready = 0;
+        int readyCount = 0;
         for (int seed = 0; seed < 400; seed++) {
             Random random = new Random(seed);
             List<String> replicas = Stream.of("b", "c", "d")
-                    .map(name -> ";+ " + name + " semi-sync-replica " + trait(random) + " " + trait(random))
+                    .map(name -> ";+ " + name + " semi-sync-replica " + randomAttribute(random) + " "
+                            + randomAttribute(random))
                     .toList();
             String primary = random.nextBoolean() ? LOSSLESS + " clients=3" : "";
-            Readiness readiness = readiness(primary + positioned(replicas, random, 900, 200));
+            Readiness readiness = readiness(primary + withRandomPositions(replicas, random, 900, 200));
             if (readiness.state() == Readiness.State.READY) {
-                ready++;
-                assertHolds(readiness, drawing(primary + " refused" + positioned(replicas, random, 1200, 3)));
+                readyCount++;
+                assertPredictionHolds(
+                        readiness, topologyText(primary + " refused" + withRandomPositions(replicas, random, 1200, 3)));
             }
         }
-        assertThat(ready).isGreaterThan(200);
+        assertThat(readyCount).isGreaterThan(200);
     }
 
-    private static void assertHolds(Readiness readiness, String crashed) {
+    private static void assertPredictionHolds(Readiness readiness, String topologyAtCrash) {
         SuccessorForecast predicted = readiness.primaryForecast().orElseThrow().successorForecast();
-        List<InstanceKey> named = new ArrayList<>(predicted.inFlight().alternatives());
-        named.add(predicted.successor().orElseThrow());
+        List<InstanceKey> predictedSuccessors =
+                new ArrayList<>(predicted.inFlight().alternatives());
+        predictedSuccessors.add(predicted.successor().orElseThrow());
         assertThat(new FailoverRanking(ReadinessFixtures.RECOVER_ALL)
                         .rank(readiness.topology(), key("a"))
                         .best()
                         .map(Instance::key))
-                .as(crashed)
+                .as(topologyAtCrash)
                 .isEqualTo(predicted.successor());
 
         PlanResult result = new DeadPrimaryPlanner(ReadinessFixtures.RECOVER_ALL)
-                .preview(new PrimaryFailure(Topologies.parse(crashed), key("a"), Optional.empty()));
+                .preview(new PrimaryFailure(Topologies.parse(topologyAtCrash), key("a"), Optional.empty()));
 
-        assertThat(result).as(crashed).isInstanceOfSatisfying(RecoveryPlan.class, plan -> {
-            assertThat(plan.successor()).as(crashed).isIn(named);
+        assertThat(result).as(topologyAtCrash).isInstanceOfSatisfying(RecoveryPlan.class, plan -> {
+            assertThat(plan.successor()).as(topologyAtCrash).isIn(predictedSuccessors);
             if (plan.leavesTransactionsBehind()) {
-                assertThat(readiness.maxLoss()).as(crashed).contains(MaxLoss.UNRECEIVED_BY_DONORS);
+                assertThat(readiness.maxLoss()).as(topologyAtCrash).contains(MaxLoss.UNRECEIVED_BY_DONORS);
             }
         });
     }
 
-    private static String trait(Random random) {
-        return TRAITS.get(random.nextInt(TRAITS.size()));
+    private static String randomAttribute(Random random) {
+        return REPLICA_ATTRIBUTES.get(random.nextInt(REPLICA_ATTRIBUTES.size()));
     }
 
-    private static String positioned(List<String> replicas, Random random, int from, int spread) {
+    private static String withRandomPositions(List<String> replicas, Random random, int from, int spread) {
         return replicas.stream()
                 .map(replica -> replica + " gtid=1-" + (from + random.nextInt(spread)))
                 .collect(Collectors.joining());
     }
 
     private static Readiness readiness(String servers) {
-        return Readiness.of(ReadinessFixtures.of(drawing(servers), ReadinessFixtures.RECOVER_ALL));
+        return Readiness.of(ReadinessFixtures.of(topologyText(servers), ReadinessFixtures.RECOVER_ALL));
     }
 
-    private static String drawing(String servers) {
+    private static String topologyText(String servers) {
         return "a primary " + servers.replace(';', '\n');
     }
 }

@@ -55,7 +55,7 @@ class PremisesTest {
             """)
     void aViolatedAssumptionChangesTheReadiness(
             String servers, Readiness.State state, MaxLoss loss, Warning.@Nullable Kind warning) {
-        Readiness readiness = Readiness.of(ReadinessFixtures.of(drawing(servers), ReadinessFixtures.RECOVER_ALL));
+        Readiness readiness = Readiness.of(ReadinessFixtures.of(topologyText(servers), ReadinessFixtures.RECOVER_ALL));
 
         assertThat(readiness.state()).as(readiness.sentence()).isEqualTo(state);
         assertThat(readiness.maxLoss()).as(readiness.risk()).contains(loss);
@@ -80,8 +80,8 @@ class PremisesTest {
             semi-sync-replica persisted=rpl_semi_sync_replica_enabled:OFF    | 1 | 0
             persisted=rpl_semi_sync_replica_enabled:OFF                      | 0 | 0
             """)
-    void detectsPersistedSettingsThatConflictWithEachRole(String words, int asReplica, int asPrimary) {
-        var server = Topologies.parse("a " + words)
+    void detectsPersistedSettingsThatConflictWithEachRole(String attributes, int asReplica, int asPrimary) {
+        var server = Topologies.parse("a " + attributes)
                 .member(key("a"))
                 .orElseThrow()
                 .instance()
@@ -94,7 +94,7 @@ class PremisesTest {
     @Test
     void doesNotMistakeAGtidGapForAnOlderProbe() {
         Readiness readiness = Readiness.of(ReadinessFixtures.of(
-                drawing("gtid=1-40;+ b rule=prefer gtid=1-7,9-40;+ c gtid=1-40"), ReadinessFixtures.RECOVER_ALL));
+                topologyText("gtid=1-40;+ b rule=prefer gtid=1-7,9-40;+ c gtid=1-40"), ReadinessFixtures.RECOVER_ALL));
 
         assertThat(readiness.state()).as(readiness.sentence()).isEqualTo(Readiness.State.READY);
         assertThat(readiness
@@ -104,9 +104,9 @@ class PremisesTest {
     }
 
     @Test
-    void startingReadOnlyIsIntendedWhereQuorateMakesThePrimaryWritable() {
+    void doesNotWarnOfPersistedReadOnlyIfQuorateMakesThePrimaryWritable() {
         ReadinessEvaluator readinessEvaluator = ReadinessFixtures.of(
-                drawing("persisted=read_only:ON;+ b;+ c"),
+                topologyText("persisted=read_only:ON;+ b;+ c"),
                 new ReadinessEvaluator.Rules(
                         ReadinessFixtures.RECOVER_ALL, AnalysisSettings.DEFAULT.recoveringNonWritable(true)),
                 new RecoveryGate.GateState(false, List.of()),
@@ -129,7 +129,7 @@ class PremisesTest {
             """)
     void aReplicaThatRestartedAfterThePrimarysLastProbeIsNotTrusted(String servers, int failures, int warnings) {
         RestartedReplicas restarted =
-                RestartedReplicas.of(Topologies.parse(drawing("refused seen=20s " + servers)), key("a"));
+                RestartedReplicas.of(Topologies.parse(topologyText("refused seen=20s " + servers)), key("a"));
 
         assertThat(restarted.failures()).hasSize(failures);
         assertThat(restarted.warnings()).hasSize(warnings);
@@ -137,8 +137,8 @@ class PremisesTest {
 
     @ParameterizedTest
     @CsvSource({"STUCK_REPLICA, b, NOT_READY", "STUCK_REPLICA, c, READY", "LOCKED_SEMI_SYNC_PRIMARY, a, NOT_READY"})
-    void aDiagnosisOfThePrimaryOrTheSuccessorMeansNotReady(DiagnosisCode code, String server, Readiness.State state) {
-        Topology topology = Topologies.parse(drawing(";+ b rule=prefer;+ c"));
+    void isNotReadyIfThePrimaryOrTheSuccessorHasADiagnosis(DiagnosisCode code, String server, Readiness.State state) {
+        Topology topology = Topologies.parse(topologyText(";+ b rule=prefer;+ c"));
         Diagnosis healthy = Analyzer.examine(
                 topology.member(key(server)).orElseThrow(),
                 topology,
@@ -173,7 +173,7 @@ class PremisesTest {
                 .isEqualTo(code == DiagnosisCode.STUCK_REPLICA);
     }
 
-    private static String drawing(String servers) {
+    private static String topologyText(String servers) {
         return "a primary "
                 + servers.replace("SYNC", "semi-sync-active semi-sync-timeout=2h clients=2")
                         .replace("ACK", "semi-sync-replica semi-sync-timeout=2h")

@@ -19,17 +19,20 @@ public final class ReadinessFixtures {
 
     private ReadinessFixtures() {}
 
-    public static ReadinessEvaluator of(String drawing, RecoveryPolicy policy) {
+    public static ReadinessEvaluator of(String topologyText, RecoveryPolicy policy) {
         return of(
-                drawing,
+                topologyText,
                 new ReadinessEvaluator.Rules(policy, AnalysisSettings.DEFAULT),
                 new RecoveryGate.GateState(false, List.of()),
                 Optional.of("node1"));
     }
 
     public static ReadinessEvaluator of(
-            String drawing, ReadinessEvaluator.Rules rules, RecoveryGate.GateState gateState, Optional<String> leader) {
-        Topology topology = Topologies.parse(drawing);
+            String topologyText,
+            ReadinessEvaluator.Rules rules,
+            RecoveryGate.GateState gateState,
+            Optional<String> leader) {
+        Topology topology = Topologies.parse(topologyText);
         return new ReadinessEvaluator(
                 rules,
                 new ReadinessEvaluator.ClusterSnapshot(

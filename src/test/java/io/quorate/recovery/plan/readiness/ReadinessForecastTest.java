@@ -28,8 +28,8 @@ class ReadinessForecastTest {
             + db3 read-only
             """;
 
-    private static Readiness readiness(String drawing) {
-        return Readiness.of(ReadinessFixtures.of(drawing, ReadinessFixtures.RECOVER_ALL));
+    private static Readiness readiness(String topologyText) {
+        return Readiness.of(ReadinessFixtures.of(topologyText, ReadinessFixtures.RECOVER_ALL));
     }
 
     @Test
@@ -78,9 +78,9 @@ class ReadinessForecastTest {
                 .collect(Collectors.joining());
     }
 
-    private static Readiness readiness(String drawing, Confirmation confirmation) {
+    private static Readiness readiness(String topologyText, Confirmation confirmation) {
         return Readiness.of(ReadinessFixtures.of(
-                drawing,
+                topologyText,
                 new ReadinessEvaluator.Rules(
                         ReadinessFixtures.RECOVER_ALL, AnalysisSettings.DEFAULT.with(confirmation)),
                 new RecoveryGate.GateState(false, List.of()),
@@ -89,9 +89,9 @@ class ReadinessForecastTest {
 
     @Test
     void warnsWhenTooFewReplicasCanConfirmAFailure() {
-        Confirmation two = new Confirmation(1, Duration.ZERO, 2);
-        assertThat(readiness(HEALTHY, two).warnings()).isEmpty();
-        Readiness result = readiness(HEALTHY.replace("db3 read-only", "db3 read-only refused"), two);
+        Confirmation twoReplicas = new Confirmation(1, Duration.ZERO, 2);
+        assertThat(readiness(HEALTHY, twoReplicas).warnings()).isEmpty();
+        Readiness result = readiness(HEALTHY.replace("db3 read-only", "db3 read-only refused"), twoReplicas);
         assertThat(result.state()).isEqualTo(State.READY);
         assertThat(result.warnings())
                 .contains(new Warning(
@@ -123,8 +123,8 @@ class ReadinessForecastTest {
             db1 primary writable downtime; + db2                                             | DOWNTIME   | db1:3306 is downtimed: drawn, until 2026-01-01T12:10:00Z
             db1 primary writable maintenance; + db2                                          | MAINTENANCE| db1:3306 is in maintenance
             """)
-    void reportsTheGateThatWouldBlockARecovery(String drawing, Gate gate, String message) {
-        Readiness result = readiness(drawing.replace("; ", "\n"));
+    void reportsTheGateThatWouldBlockARecovery(String topologyText, Gate gate, String message) {
+        Readiness result = readiness(topologyText.replace("; ", "\n"));
         assertThat(result.state()).isEqualTo(State.NOT_READY);
         Check obstacle =
                 result.primaryForecast().flatMap(ReadinessForecast::obstacle).orElseThrow();
@@ -152,12 +152,16 @@ class ReadinessForecastTest {
                 .isEqualTo("The primary and its only replica are unreachable");
     }
 
-    private static String description(String drawing) {
-        return readiness(drawing).primaryForecast().orElseThrow().diagnosis().description();
+    private static String description(String topologyText) {
+        return readiness(topologyText)
+                .primaryForecast()
+                .orElseThrow()
+                .diagnosis()
+                .description();
     }
 
     @Test
-    void warnsOfScheduledEventsThatWouldNotMove() {
+    void warnsIfScheduledEventsCannotMoveToTheSuccessor() {
         assertThat(warnsOfEvents("runs-event=job", "has-event=job")).isFalse();
         assertThat(warnsOfEvents("has-event=job", "")).isFalse();
         assertThat(warnsOfEvents("runs-event=job", "")).isTrue();
@@ -188,17 +192,17 @@ class ReadinessForecastTest {
 
     @Test
     void reportsACrossDataCenterFailoverInAdvance() {
-        String drawing = """
+        String topologyText = """
                 db1 primary writable dc=east
                 + db2 dc=west
                 + db3 dc=west
                 """;
-        assertThat(readiness(drawing).warnings())
+        assertThat(readiness(topologyText).warnings())
                 .containsExactly(new Warning(
                         Warning.Kind.OTHER_DATA_CENTER, "db2:3306 is in data center 'west', db1:3306 in 'east'"));
         RecoveryPolicy strict =
                 ReadinessFixtures.RECOVER_ALL.with(RecoveryPolicy.Constraints.NONE.withSameDataCenter(true));
-        ReadinessForecast primaryForecast = Readiness.of(ReadinessFixtures.of(drawing, strict))
+        ReadinessForecast primaryForecast = Readiness.of(ReadinessFixtures.of(topologyText, strict))
                 .primaryForecast()
                 .orElseThrow();
         assertThat(primaryForecast.obstacle().map(Check::gate)).contains(Gate.SUCCESSOR);
@@ -222,13 +226,13 @@ class ReadinessForecastTest {
 
     @Test
     void forecastsIntermediateSourceFailures() {
-        String drawing = """
+        String topologyText = """
                 db1 primary writable
                 + db2
                   + db4
                 + db3
                 """;
-        Readiness result = readiness(drawing);
+        Readiness result = readiness(topologyText);
         assertThat(result.sourceForecasts()).singleElement().satisfies(source -> {
             assertThat(source.server()).isEqualTo(Topologies.key("db2"));
             assertThat(source.isRecoveredAutomatically()).isTrue();
@@ -236,7 +240,7 @@ class ReadinessForecastTest {
         });
         RecoveryPolicy primariesOnly =
                 ReadinessFixtures.RECOVER_ALL.with(RecoveryPolicy.Scope.DEFAULT.withPrimaries(ClusterFilter.ALL));
-        Readiness primariesOnlyReadiness = Readiness.of(ReadinessFixtures.of(drawing, primariesOnly));
+        Readiness primariesOnlyReadiness = Readiness.of(ReadinessFixtures.of(topologyText, primariesOnly));
         assertThat(primariesOnlyReadiness.state()).isEqualTo(State.READY);
         assertThat(primariesOnlyReadiness.warnings())
                 .singleElement()
@@ -279,12 +283,13 @@ class ReadinessForecastTest {
     @Test
     void findsANewSourceAmongGroupMembersInAnotherCluster() {
         String oldCluster = "db1 primary refused group=g\n+ db4 io-error";
-        ReadinessEvaluator alone = ReadinessFixtures.of(oldCluster, ReadinessFixtures.RECOVER_ALL);
-        assertThat(alone.currentFailures().get(0).obstacle().map(Check::gate)).contains(Gate.SUCCESSOR);
+        ReadinessEvaluator withoutGroupLookup = ReadinessFixtures.of(oldCluster, ReadinessFixtures.RECOVER_ALL);
+        assertThat(withoutGroupLookup.currentFailures().get(0).obstacle().map(Check::gate))
+                .contains(Gate.SUCCESSOR);
 
-        Topology whole = Topologies.parse(oldCluster + "\ndb2 primary group=g\n+ db3 group=g");
-        ReadinessEvaluator withGroupLookup =
-                new ReadinessEvaluator(alone.rules(), alone.snapshot(), (topology, failed) -> whole);
+        Topology bothClusters = Topologies.parse(oldCluster + "\ndb2 primary group=g\n+ db3 group=g");
+        ReadinessEvaluator withGroupLookup = new ReadinessEvaluator(
+                withoutGroupLookup.rules(), withoutGroupLookup.snapshot(), (topology, failed) -> bothClusters);
         ReadinessForecast readinessForecast = withGroupLookup.currentFailures().get(0);
         assertThat(readinessForecast.diagnosis().code().apiName()).isEqualTo("DeadReplicationGroupMemberWithReplicas");
         assertThat(readinessForecast.isRecoveredAutomatically()).isTrue();
@@ -319,19 +324,19 @@ class ReadinessForecastTest {
 
     @Test
     void reportsARealFailureInsteadOfASimulation() {
-        ReadinessEvaluator now =
+        ReadinessEvaluator evaluator =
                 ReadinessFixtures.of("db1 primary refused\n+ db2 io-error\n+ db3 io-stopped", RecoveryPolicy.DEFAULT);
-        ReadinessForecast readinessForecast = now.currentFailures().get(0);
+        ReadinessForecast readinessForecast = evaluator.currentFailures().get(0);
         assertThat(readinessForecast.isSimulated()).isFalse();
         assertThat(readinessForecast.checks().stream().filter(Check::hasFailed).map(Check::gate))
                 .containsExactly(Gate.CLUSTER_FILTER);
-        assertThat(Readiness.of(now).primaryForecast()).contains(readinessForecast);
+        assertThat(Readiness.of(evaluator).primaryForecast()).contains(readinessForecast);
     }
 
     @Test
     void forecastsTheLossOfTransactionsThatNoReplicaReceived() {
-        String drawing = "db1 primary refused gtid=1-905\n+ db2 io-error gtid=1-900\n+ db3 io-error gtid=1-903";
-        ReadinessForecast readinessForecast = ReadinessFixtures.of(drawing, ReadinessFixtures.RECOVER_ALL)
+        String topologyText = "db1 primary refused gtid=1-905\n+ db2 io-error gtid=1-900\n+ db3 io-error gtid=1-903";
+        ReadinessForecast readinessForecast = ReadinessFixtures.of(topologyText, ReadinessFixtures.RECOVER_ALL)
                 .currentFailures()
                 .get(0);
         assertThat(readinessForecast.isRecoveredAutomatically()).isTrue();
@@ -342,7 +347,7 @@ class ReadinessForecastTest {
 
         RecoveryPolicy strict =
                 ReadinessFixtures.RECOVER_ALL.with(RecoveryPolicy.Constraints.NONE.withRefusalOfKnownLoss(true));
-        Check obstacle = ReadinessFixtures.of(drawing, strict)
+        Check obstacle = ReadinessFixtures.of(topologyText, strict)
                 .currentFailures()
                 .get(0)
                 .obstacle()
@@ -380,9 +385,9 @@ class ReadinessForecastTest {
 
     @Test
     void aDiagnosisWithoutARecoverySkipsTheLaterGates() {
-        ReadinessEvaluator now = ReadinessFixtures.of(
+        ReadinessEvaluator evaluator = ReadinessFixtures.of(
                 "db1 primary timeout attempts=3 failing=60s\n+ db2\n+ db3", ReadinessFixtures.RECOVER_ALL);
-        ReadinessForecast readinessForecast = now.currentFailures().get(0);
+        ReadinessForecast readinessForecast = evaluator.currentFailures().get(0);
         assertThat(readinessForecast.obstacle().orElseThrow())
                 .isEqualTo(Check.fail(
                         Gate.KIND,
@@ -399,14 +404,14 @@ class ReadinessForecastTest {
     /** Replicas report no lag once their source is dead, and an unknown lag does not satisfy the limit. */
     @Test
     void aLagLimitExcludesAllCandidatesWithoutALagQuery() {
-        RecoveryPolicy limited = ReadinessFixtures.RECOVER_ALL.with(
+        RecoveryPolicy withLagLimit = ReadinessFixtures.RECOVER_ALL.with(
                 RecoveryPolicy.Constraints.NONE.withLagLimit(Optional.of(Duration.ofMinutes(60))));
-        assertThat(limitedReadiness(limited, false).sentence())
+        assertThat(readinessWithLagLimit(withLagLimit, false).sentence())
                 .startsWith("no replica of db1:3306 may be promoted (db2:3306: its lag (unknown) is not below 60 min");
-        assertThat(limitedReadiness(limited, true).state()).isEqualTo(State.READY);
+        assertThat(readinessWithLagLimit(withLagLimit, true).state()).isEqualTo(State.READY);
     }
 
-    private static Readiness limitedReadiness(RecoveryPolicy policy, boolean hasLagQuery) {
+    private static Readiness readinessWithLagLimit(RecoveryPolicy policy, boolean hasLagQuery) {
         return Readiness.of(ReadinessFixtures.of(
                 HEALTHY,
                 new ReadinessEvaluator.Rules(

@@ -93,7 +93,7 @@ class RecoveryScenarioTest {
         if (successorForecast.candidates().isEmpty()) {
             successorForecast.preview().ifPresent(recoveryPreview -> lines.addAll(recoveryPreview.notes()));
         }
-        successorForecast.lostReplicas().forEach((key, why) -> lines.add(key + " stays behind: " + why));
+        successorForecast.lostReplicas().forEach((key, reason) -> lines.add(key + " stays behind: " + reason));
         successorForecast
                 .preview()
                 .map(RecoveryPreview::plan)
@@ -136,10 +136,10 @@ class RecoveryScenarioTest {
     /** A recovery of {@code db9} that started a minute ago and either still runs or has promoted {@code db1}. */
     private static List<RecoveryRecord> earlierRecoveries(Scenario scenario) {
         if (scenario.settings().contains("recovery-running")) {
-            return List.of(FailedGateFixtures.record("db9"));
+            return List.of(FailedGateFixtures.runningRecovery("db9"));
         }
         return scenario.settings().contains("promoted-a-minute-ago")
-                ? List.of(FailedGateFixtures.ended(FailedGateFixtures.record("db9"), "db1"))
+                ? List.of(FailedGateFixtures.ended(FailedGateFixtures.runningRecovery("db9"), "db1"))
                 : List.of();
     }
 
@@ -158,7 +158,7 @@ class RecoveryScenarioTest {
                 .with(new RecoveryPolicy.OtherFailures(
                         !settings.contains("any-co-primary"),
                         settings.contains("recover-non-writable"),
-                        moves(scenario)));
+                        operationPolicy(scenario)));
     }
 
     private static Constraints constraints(Scenario scenario) {
@@ -178,7 +178,7 @@ class RecoveryScenarioTest {
         return scenario.setting("never=").map(UserPattern::compile);
     }
 
-    private static OperationPolicy moves(Scenario scenario) {
+    private static OperationPolicy operationPolicy(Scenario scenario) {
         OperationPolicy defaults = OperationPolicy.DEFAULTS;
         Predicate<InstanceKey> isNeverPromoted = key -> neverPromotePattern(scenario)
                 .filter(pattern -> pattern.isFoundIn(key.toString()))

@@ -64,7 +64,7 @@ class WhyNoFailoverPageTest {
     private static String section(Gate gate) {
         Check check = gate == Gate.MAINTENANCE
                 ? Check.firstFailed(inMaintenance().checks()).orElseThrow()
-                : FailedGateFixtures.example(gate);
+                : FailedGateFixtures.checkFor(gate);
         return "\n### `" + gate.apiName() + "`: " + gate.question() + "\n\n"
                 + wrapped("> ", check.message())
                 + "\n"
@@ -76,15 +76,15 @@ class WhyNoFailoverPageTest {
     }
 
     private static String wrapped(String prefix, String text) {
-        StringBuilder all = new StringBuilder();
+        StringBuilder wrappedText = new StringBuilder();
         StringBuilder line = new StringBuilder(prefix);
         for (String word : List.of(text.split(" "))) {
             if (line.length() > prefix.length() && line.length() + 1 + word.length() > WIDTH) {
-                all.append(line).append('\n');
+                wrappedText.append(line).append('\n');
                 line = new StringBuilder(prefix);
             }
             line.append(line.length() > prefix.length() ? " " : "").append(word);
         }
-        return all.append(line).append('\n').toString();
+        return wrappedText.append(line).append('\n').toString();
     }
 }

@@ -7,8 +7,8 @@ import org.junit.jupiter.api.Test;
 /** New sources for the asynchronous replicas of db2, a dead member of a replication group. */
 class GroupMemberPlannerTest {
 
-    private static String simulate(String drawing, String... failing) {
-        return RelocationSimulator.of(new GroupMemberPlanner(), "db2", drawing, failing);
+    private static String simulate(String topologyText, String... failing) {
+        return RelocationSimulator.simulate(new GroupMemberPlanner(), "db2", topologyText, failing);
     }
 
     @Test

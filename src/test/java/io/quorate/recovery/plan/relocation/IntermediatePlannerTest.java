@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 /** New sources for the replicas of db2, a dead intermediate source. */
 class IntermediatePlannerTest {
 
-    private static String simulate(String drawing, String... failing) {
-        return RelocationSimulator.of(new IntermediatePlanner(), "db2", drawing, failing);
+    private static String simulate(String topologyText, String... failing) {
+        return RelocationSimulator.simulate(new IntermediatePlanner(), "db2", topologyText, failing);
     }
 
     @Test
@@ -34,7 +34,7 @@ class IntermediatePlannerTest {
 
     @Test
     void ranksSiblingsByPromotionRuleThenReplicaCount() {
-        String drawing = """
+        String topologyText = """
                 db1 primary
                 + db2 refused
                   + db9 io-error
@@ -43,8 +43,8 @@ class IntermediatePlannerTest {
                 + db5 %s
                   + db6
                 """;
-        assertThat(simulate(drawing.formatted("", "rule=prefer", ""))).startsWith("db9 goes below db4");
-        assertThat(simulate(drawing.formatted("", "", ""))).startsWith("db9 goes below db5");
+        assertThat(simulate(topologyText.formatted("", "rule=prefer", ""))).startsWith("db9 goes below db4");
+        assertThat(simulate(topologyText.formatted("", "", ""))).startsWith("db9 goes below db5");
     }
 
     @Test
@@ -83,7 +83,7 @@ class IntermediatePlannerTest {
                 OperationPolicy.DEFAULTS.pseudoGtidSettings(),
                 ReplicaRanking.NONE,
                 anyPrimary -> true);
-        assertThat(RelocationSimulator.of(
+        assertThat(RelocationSimulator.simulate(
                         new IntermediatePlanner(), "db2", """
                 db1 primary
                 + db2 refused
@@ -122,7 +122,7 @@ class IntermediatePlannerTest {
     }
 
     @Test
-    void aLoneReplicaMovesUp() {
+    void aSingleReplicaMovesToTheDeadServersSource() {
         assertThat(simulate("""
                 db1 primary
                 + db2 refused
@@ -146,18 +146,18 @@ class IntermediatePlannerTest {
 
     @Test
     void retriesAFailedMoveOnlyWithOtherTargets() {
-        String drawing = """
+        String topologyText = """
                 db1 primary
                 + db2 refused
                   + db5 io-error
                   + db6 io-error
                 + db3
                 """;
-        assertThat(simulate(drawing, "db6 below db3")).isEqualTo("""
+        assertThat(simulate(topologyText, "db6 below db3")).isEqualTo("""
                 db5, db6 go below db3: a sibling of db2 in the same data center
                 db6 goes below db1: the source of db2
                 """);
-        assertThat(simulate(drawing, "db6 below db3", "db6 below db1")).endsWith("""
+        assertThat(simulate(topologyText, "db6 below db3", "db6 below db1")).endsWith("""
                 db6 goes below db1: the source of db2
                 db6 stays
                 """);
@@ -178,7 +178,7 @@ class IntermediatePlannerTest {
     }
 
     @Test
-    void replicasWithoutGtidStayAndTheReasonNamesTheRemedy() {
+    void replicasWithoutGtidAreNotMovedAndTheReasonNamesTheRemedy() {
         assertThat(simulate("""
                 db1 primary
                 + db2 refused
@@ -219,7 +219,7 @@ class IntermediatePlannerTest {
 
     @Test
     void movesLaggingAndDelayedReplicasLast() {
-        String drawing = """
+        String topologyText = """
                 db1 primary
                 + db2 refused
                   + db5 io-error delay=1h
@@ -228,10 +228,10 @@ class IntermediatePlannerTest {
                   + db8 io-error lag=11m
                 + db3
                 """;
-        assertThat(RelocationSimulator.of(
+        assertThat(RelocationSimulator.simulate(
                         new IntermediatePlanner(),
                         "db2",
-                        drawing,
+                        topologyText,
                         OperationPolicy.DEFAULTS,
                         new RecoveryPolicy.LostServers(
                                 true, Duration.ZERO, "me", Duration.ofSeconds(1), Optional.of(Duration.ofMinutes(10)))))
@@ -270,9 +270,9 @@ class IntermediatePlannerTest {
         assertThat(round.plan().toString())
                 .contains("db5:3306: start replication")
                 .doesNotContain("db6:3306: start");
-        Round inherited = new IntermediatePlanner()
+        Round resumedRound = new IntermediatePlanner()
                 .next(state.withRestartable(state, List.of(Topologies.key("db6"))), List.of())
                 .orElseThrow();
-        assertThat(inherited.plan().toString()).contains("db6:3306: start replication");
+        assertThat(resumedRound.plan().toString()).contains("db6:3306: start replication");
     }
 }

@@ -19,42 +19,44 @@ final class RelocationSimulator {
     private final RelocationPlanner planner;
     private final List<String> output = new ArrayList<>();
     private final List<Round> rounds = new ArrayList<>();
-    private final Set<String> failing;
+    private final Set<String> failingMoves;
     private RelocationState state;
 
-    private RelocationSimulator(RelocationPlanner planner, RelocationState state, Set<String> failing) {
+    private RelocationSimulator(RelocationPlanner planner, RelocationState state, Set<String> failingMoves) {
         this.planner = planner;
         this.state = state;
-        this.failing = failing;
+        this.failingMoves = failingMoves;
     }
 
     /** Returns one line for each round and one for each replica that could not be moved. */
-    static String of(RelocationPlanner planner, String failed, String drawing) {
-        return of(planner, failed, drawing, OperationPolicy.DEFAULTS, RecoveryPolicy.LostServers.DEFAULT);
+    static String simulate(RelocationPlanner planner, String failed, String topologyText) {
+        return simulate(planner, failed, topologyText, OperationPolicy.DEFAULTS, RecoveryPolicy.LostServers.DEFAULT);
     }
 
-    /** @param failing the moves that fail, each in the form {@code "db4 below db3"} */
-    static String of(RelocationPlanner planner, String failed, String drawing, String... failing) {
+    /** @param failingMoves the moves that fail, each in the form {@code "db4 below db3"} */
+    static String simulate(RelocationPlanner planner, String failed, String topologyText, String... failingMoves) {
         return new RelocationSimulator(
                         planner,
-                        initialState(failed, drawing, OperationPolicy.DEFAULTS, RecoveryPolicy.LostServers.DEFAULT),
-                        Set.of(failing))
+                        initialState(
+                                failed, topologyText, OperationPolicy.DEFAULTS, RecoveryPolicy.LostServers.DEFAULT),
+                        Set.of(failingMoves))
                 .run();
     }
 
-    static String of(
+    static String simulate(
             RelocationPlanner planner,
             String failed,
-            String drawing,
+            String topologyText,
             OperationPolicy policy,
             RecoveryPolicy.LostServers lostServers) {
-        return new RelocationSimulator(planner, initialState(failed, drawing, policy, lostServers), Set.of()).run();
+        return new RelocationSimulator(planner, initialState(failed, topologyText, policy, lostServers), Set.of())
+                .run();
     }
 
     static RelocationState initialState(
-            String failed, String drawing, OperationPolicy policy, RecoveryPolicy.LostServers lostServers) {
+            String failed, String topologyText, OperationPolicy policy, RecoveryPolicy.LostServers lostServers) {
         return new RelocationState(
-                Topologies.parse(drawing),
+                Topologies.parse(topologyText),
                 Topologies.key(failed),
                 Set.of(),
                 policy,
@@ -70,17 +72,17 @@ final class RelocationSimulator {
             next = planner.next(state, rounds);
         }
         planner.reasons(state, rounds)
-                .forEach((key, why) -> output.add(key.host() + " stays" + (why.isEmpty() ? "" : ": " + why)));
+                .forEach((key, reason) -> output.add(key.host() + " stays" + (reason.isEmpty() ? "" : ": " + reason)));
         return String.join("\n", output).replace(":3306", "") + "\n";
     }
 
     private void applyRound(Round round) {
         rounds.add(round);
         output.add(round.describe());
-        List<InstanceKey> done = round.replicas().stream()
-                .filter(key -> !failing.contains(
+        List<InstanceKey> movedReplicas = round.replicas().stream()
+                .filter(key -> !failingMoves.contains(
                         key.host() + " below " + round.target().host()))
                 .toList();
-        state = state.moved(done, round.target());
+        state = state.moved(movedReplicas, round.target());
     }
 }

@@ -13,13 +13,14 @@ import org.junit.jupiter.api.Test;
 
 class TakeoverPreflightTest {
 
-    private static final TakeoverRequest NAMED = new TakeoverRequest(Optional.of(Topologies.key("db2")), false, true);
-    private static final TakeoverRequest AUTOMATIC = new TakeoverRequest(Optional.empty(), true, true);
+    private static final TakeoverRequest NAMED_TARGET =
+            new TakeoverRequest(Optional.of(Topologies.key("db2")), false, true);
+    private static final TakeoverRequest AUTOMATIC_TARGET = new TakeoverRequest(Optional.empty(), true, true);
 
     private final TakeoverPlanner planner = new TakeoverPlanner(TakeoverPolicy.DEFAULT);
 
-    private TakeoverPlan plan(TakeoverRequest request, String drawing) {
-        Topology topology = Topologies.parse(drawing);
+    private TakeoverPlan plan(TakeoverRequest request, String topologyText) {
+        Topology topology = Topologies.parse(topologyText);
         TakeoverProbe takeoverProbe = new TakeoverProbe(
                 topology,
                 List.of(),
@@ -33,7 +34,7 @@ class TakeoverPreflightTest {
 
     @Test
     void persistedSettingsThatContradictTheNewRolesAreRisks() {
-        TakeoverPlan plan = plan(NAMED, """
+        TakeoverPlan plan = plan(NAMED_TARGET, """
                 db1 primary persisted=read_only:OFF
                 + db2 persisted=super_read_only:ON
                 """);
@@ -44,17 +45,19 @@ class TakeoverPreflightTest {
 
     @Test
     void aMultiSourceReplicaIsATargetOnlyWhenItIsNamed() {
-        String drawing = "db1 primary\n+ db2 also-from=db9";
-        assertThat(planner.choose(AUTOMATIC, Topologies.parse(drawing)).refusal())
+        String topologyText = "db1 primary\n+ db2 also-from=db9";
+        assertThat(planner.choose(AUTOMATIC_TARGET, Topologies.parse(topologyText))
+                        .refusal())
                 .map(Refusal::code)
                 .contains(RefusalCode.NOBODY);
-        assertThat(plan(AUTOMATIC, drawing + " rule=prefer\n+ db3").target()).isEqualTo(Topologies.key("db3"));
-        assertThat(plan(NAMED, drawing).target()).isEqualTo(Topologies.key("db2"));
+        assertThat(plan(AUTOMATIC_TARGET, topologyText + " rule=prefer\n+ db3").target())
+                .isEqualTo(Topologies.key("db3"));
+        assertThat(plan(NAMED_TARGET, topologyText).target()).isEqualTo(Topologies.key("db2"));
     }
 
     @Test
-    void anOlderPrimaryMayHandOverIfItIsNotStarted() {
-        TakeoverPlan plan = plan(new TakeoverRequest(NAMED.designated(), false, false), """
+    void allowsANewerTargetIfReplicationIsNotStartedOnTheOldPrimary() {
+        TakeoverPlan plan = plan(new TakeoverRequest(NAMED_TARGET.designated(), false, false), """
                 db1 primary version=5.7.22
                 + db2
                 + db3

@@ -58,7 +58,7 @@ class TakeoverScenarioTest {
         List<String> lines = new ArrayList<>();
         lines.add(plan.target() + " takes over from " + plan.primary());
         lines.addAll(plan.notes());
-        plan.leftBehind().forEach((key, why) -> lines.add(key + " stays behind: " + why));
+        plan.leftBehind().forEach((key, reason) -> lines.add(key + " stays behind: " + reason));
         plan.preview().toString().lines().forEach(lines::add);
         lines.add("afterwards: " + describeTopology(plan.prediction()));
         return lines;
@@ -97,8 +97,8 @@ class TakeoverScenarioTest {
     }
 
     /** Parses an activity and its duration, such as {@code writes:34s}. */
-    private static BusyClient client(String words) {
-        String[] parts = words.split(":");
+    private static BusyClient client(String setting) {
+        String[] parts = setting.split(":");
         BusyClient.Activity activity =
                 BusyClient.Activity.valueOf(parts[0].replace('-', '_').toUpperCase(Locale.ROOT));
         return new BusyClient(12, "app@web1", activity, Topologies.duration(parts[1]));

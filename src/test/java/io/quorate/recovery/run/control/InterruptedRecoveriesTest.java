@@ -50,12 +50,12 @@ class InterruptedRecoveriesTest {
             + db2 replica
             + db3 io-stopped
             """);
-    private static final Map<InstanceKey, Observation> SEEN =
+    private static final Map<InstanceKey, Observation> OBSERVATIONS =
             TOPOLOGY.members().stream().collect(Collectors.toMap(Member::key, Member::observation));
     private static final FailureSummary FAILURE = failure("");
 
     private final FakeLog log = new FakeLog("n1", 7);
-    private final List<String> resumed = new ArrayList<>();
+    private final List<String> resumedUids = new ArrayList<>();
     private final List<HookPoint> hooks = new ArrayList<>();
     private Instant now = START;
     private boolean isFormerLeaderAlive;
@@ -73,10 +73,10 @@ class InterruptedRecoveriesTest {
             Runnable::run,
             new RecoveryActivity());
     private final RecoveryRunner runner = Incident.runnerOf(services);
-    private final InterruptedRecoveries interrupted = new InterruptedRecoveries(
+    private final InterruptedRecoveries interruptedRecoveries = new InterruptedRecoveries(
             services,
             runner,
-            recovery -> resumed.add(recovery.uid()),
+            recovery -> resumedUids.add(recovery.uid()),
             node -> isFormerLeaderAlive && node.equals("n0"));
 
     private static FailureSummary failure(String command) {
@@ -109,7 +109,7 @@ class InterruptedRecoveriesTest {
     private void checkAt(int... seconds) {
         for (int second : seconds) {
             now = START.plusSeconds(second);
-            interrupted.check(SEEN);
+            interruptedRecoveries.check(OBSERVATIONS);
         }
     }
 
@@ -140,7 +140,7 @@ class InterruptedRecoveriesTest {
     @Test
     void doesNothingWhenNoRecoveryIsOpen() {
         checkAt(0, 60);
-        assertThat(resumed).isEmpty();
+        assertThat(resumedUids).isEmpty();
         assertThat(log.changes()).isEmpty();
     }
 
@@ -149,24 +149,24 @@ class InterruptedRecoveriesTest {
         register(1);
         log.loseLeadership();
         checkAt(0, 30, 120);
-        assertThat(resumed).isEmpty();
+        assertThat(resumedUids).isEmpty();
         assertThat(recovery("u1").isRunning()).isTrue();
     }
 
     @ParameterizedTest
     @ValueSource(longs = {1, EPOCH})
-    void triesToResumeFor20SecondsAndThenAbandonsWithTheServersStates(long epoch) {
+    void abandonsARecoveryAfter20SecondsAndRecordsEachServersState(long epoch) {
         checkAt(0);
         register(epoch);
         log.propose(new RecoveryChange.RecordIntent(
                 "u1", epoch, new RecoveryRecord.RecoveryIntent(List.of(DB2, DB3), Optional.empty())));
 
         checkAt(10, 29);
-        assertThat(resumed).containsExactly("u1", "u1");
+        assertThat(resumedUids).containsExactly("u1", "u1");
         assertThat(recovery("u1").isRunning()).isTrue();
 
         checkAt(30, 31);
-        assertThat(resumed).hasSize(2);
+        assertThat(resumedUids).hasSize(2);
         assertThat(recovery("u1").isRunning()).isFalse();
         assertThat(recovery("u1").acknowledgement()).isPresent();
         assertThat(log.steps("u1"))
@@ -189,11 +189,11 @@ class InterruptedRecoveriesTest {
     @Test
     void leavesARecoveryAloneWhileThisNodeRunsIt() {
         runner.run(forced("u1", FAILURE), exitingAfter(() -> checkAt(0, 30, 120)));
-        assertThat(resumed).isEmpty();
+        assertThat(resumedUids).isEmpty();
         assertThat(recovery("u1").isRunning()).isTrue();
 
         checkAt(121);
-        assertThat(resumed).containsExactly("u1");
+        assertThat(resumedUids).containsExactly("u1");
     }
 
     @Test
@@ -205,25 +205,25 @@ class InterruptedRecoveriesTest {
                 RecoveryRequest.resuming("u2", recovery("u1"), TOPOLOGY),
                 exitingAfter(() -> log.propose(new RecoveryChange.RecordIntent(
                         "u2", EPOCH, recovery("u1").undertaking().orElseThrow()))));
-        log.lead(EPOCH + 1);
+        log.becomeLeader(EPOCH + 1);
         checkAt(0);
-        assertThat(resumed).containsExactly("u2");
+        assertThat(resumedUids).containsExactly("u2");
 
         runner.run(RecoveryRequest.resuming("u3", recovery("u2"), TOPOLOGY), exitingAfter(() -> {}));
         assertThat(recovery("u3").isRunning()).isTrue();
         checkAt(1);
-        assertThat(resumed).containsExactly("u2");
+        assertThat(resumedUids).containsExactly("u2");
         assertThat(recovery("u3").isRunning()).isFalse();
     }
 
     @Test
-    void doesNotResumeAForcedFailoverThatTheOperatorSawRefused() {
+    void doesNotResumeAForcedFailoverThatWasReportedAsNotAttempted() {
         // The log has the registration, as it does after a lost reply, and so refuses it now.
         register(EPOCH);
         assertThat(runner.run(forced("u1", failure("force-master-failover"))))
                 .isInstanceOf(RecoveryOutcome.NotAttempted.class);
         checkAt(0);
-        assertThat(resumed).isEmpty();
+        assertThat(resumedUids).isEmpty();
         assertThat(recovery("u1").isRunning()).isFalse();
     }
 
@@ -234,7 +234,7 @@ class InterruptedRecoveriesTest {
         assertThat(recovery("u1").isRunning()).isTrue();
         checkAt(60);
         assertThat(recovery("u1").isRunning()).isFalse();
-        assertThat(resumed).isEmpty();
+        assertThat(resumedUids).isEmpty();
     }
 
     @Test

@@ -38,24 +38,24 @@ import org.junit.jupiter.api.Test;
 
 class RecoveryLifecycleTest {
 
-    private static final String DRAWING = """
+    private static final String TOPOLOGY = """
             db1 primary refused gtid=1-905
             + db2 io-error gtid=1-905
             + db3 io-error gtid=1-900
             + db4 io-error gtid=1-903
             """;
 
-    private static final ExecutorService BLOCKING = Executors.newCachedThreadPool();
+    private static final ExecutorService EXECUTOR = Executors.newCachedThreadPool();
 
     @AfterAll
     static void stop() {
-        BLOCKING.shutdownNow();
+        EXECUTOR.shutdownNow();
     }
 
-    private final Incident incident = new Incident(BLOCKING, DRAWING);
+    private final Incident incident = new Incident(EXECUTOR, TOPOLOGY);
 
     @Test
-    void promotesMovesTheOthersAndRecordsAll() {
+    void promotesTheBestReplicaRepointsTheOthersAndRecordsTheResult() {
         RecoveryRecord.Result result = result(incident.recover());
 
         assertThat(result.successor()).contains(key("db2"));
@@ -65,25 +65,25 @@ class RecoveryLifecycleTest {
         assertThat(result.participants()).containsExactly(key("db2"), key("db3"), key("db4"));
         assertThat(result.successorCoordinates().toString()).isEqualTo("bin.000001:1000");
         assertThat(incident.servers.server("db2").isWritable()).isTrue();
-        assertThat(incident.servers.writableAndUp()).isEqualTo(1);
+        assertThat(incident.servers.countWritableReachableServers()).isEqualTo(1);
         assertThat(incident.servers.server("db3").executed())
                 .isEqualTo(incident.servers.server("db2").executed());
         assertThat(incident.record().result()).contains(result);
-        assertThat(incident.steps())
+        assertThat(incident.timeline())
                 .startsWith("detected DeadMaster of db1:3306: the primary does not answer")
                 .anyMatch(step -> step.matches("db2:3306: make it writable: \\d+ ms"))
                 .anyMatch(step -> step.matches("db2:3306 is promoted, \\d+ ms after the decision"))
                 .anyMatch(step -> step.startsWith("db3:3306 is not promoted: it has received 5 transactions fewer"));
-        assertThat(incident.steps().get(incident.steps().size() - 1))
+        assertThat(incident.timeline().get(incident.timeline().size() - 1))
                 .matches("recovery finished, \\d+ ms after the decision");
     }
 
     @Test
     void theTimelineNamesTheRecoveryByNumberAndOmitsEmptyHookLists() {
         incident.recover();
-        assertThat(incident.points).contains(HookPoint.PRE_FAILOVER, HookPoint.POST_FAILOVER);
-        assertThat(incident.steps())
-                .noneMatch(step -> incident.points.stream().anyMatch(point -> step.startsWith(point.key())))
+        assertThat(incident.hookPointsRun).contains(HookPoint.PRE_FAILOVER, HookPoint.POST_FAILOVER);
+        assertThat(incident.timeline())
+                .noneMatch(step -> incident.hookPointsRun.stream().anyMatch(point -> step.startsWith(point.key())))
                 .noneMatch(step -> step.contains(incident.record().uid()))
                 .anyMatch(
                         step -> step.startsWith("recovery " + incident.record().id() + " "));
@@ -100,51 +100,54 @@ class RecoveryLifecycleTest {
     }
 
     @Test
-    void aLossIsDatedToTheMillisecond() {
-        Instant at = Instant.parse("2026-01-01T12:00:00.123456789Z");
-        assertThat(new RecoveryRecord.Loss("a:1", Optional.of(1L), at).describe(key("db1")))
+    void aLossReportsItsTimeInMilliseconds() {
+        Instant lossTime = Instant.parse("2026-01-01T12:00:00.123456789Z");
+        assertThat(new RecoveryRecord.Loss("a:1", Optional.of(1L), lossTime).describe(key("db1")))
                 .contains("12:00:00.123Z");
     }
 
     @Test
-    void tellsOfReplicasThatStayStopped() {
-        Incident halted = new Incident(BLOCKING, DRAWING.replace("db4 io-error", "db4 stopped"));
-        assertThat(result(halted.recover()).successor()).contains(key("db2"));
-        assertThat(halted.steps().stream().filter(step -> step.contains("stays stopped")))
+    void reportsReplicasThatStayStopped() {
+        Incident withStoppedReplica = new Incident(EXECUTOR, TOPOLOGY.replace("db4 io-error", "db4 stopped"));
+        assertThat(result(withStoppedReplica.recover()).successor()).contains(key("db2"));
+        assertThat(withStoppedReplica.timeline().stream().filter(step -> step.contains("stays stopped")))
                 .containsExactly("db4:3306 was stopped before the recovery and stays stopped; run start-replica to"
                         + " replicate from db2:3306");
     }
 
     @Test
-    void whatThePrimaryIsKnownToHaveExecutedAndNobodyReceivedIsNamed() {
-        Incident lossy = new Incident(BLOCKING, DRAWING.replace("gtid=1-905\n+ db2", "gtid=1-908\n+ db2"));
-        RecoveryRecord.Result result = result(lossy.recover());
+    void reportsTransactionsOfThePrimaryThatNoReplicaReceived() {
+        Incident withLostTransactions =
+                new Incident(EXECUTOR, TOPOLOGY.replace("gtid=1-905\n+ db2", "gtid=1-908\n+ db2"));
+        RecoveryRecord.Result result = result(withLostTransactions.recover());
         assertThat(result.successor()).contains(key("db2"));
         RecoveryRecord.Loss loss = result.loss().orElseThrow();
         assertThat(loss.transactions()).isEqualTo("00000000-0000-0000-0000-000000000001:906-908");
         assertThat(loss.count()).contains(3L);
         assertThat(result.errors()).containsExactly(loss.describe(key("db1")));
-        assertThat(lossy.steps()).contains(loss.describe(key("db1")));
+        assertThat(withLostTransactions.timeline()).contains(loss.describe(key("db1")));
     }
 
     @Test
-    void aPolicyThatForbidsKnownLossPromotesNobodyThen() {
-        Incident lossy = new Incident(BLOCKING, DRAWING.replace("gtid=1-905\n+ db2", "gtid=1-908\n+ db2"));
-        lossy.policy = lossy.policy.with(RecoveryPolicy.Constraints.NONE.withRefusalOfKnownLoss(true));
-        RecoveryRecord.Result result = result(lossy.recover());
+    void promotesNoReplicaIfThePolicyForbidsAKnownLoss() {
+        Incident withLostTransactions =
+                new Incident(EXECUTOR, TOPOLOGY.replace("gtid=1-905\n+ db2", "gtid=1-908\n+ db2"));
+        withLostTransactions.policy =
+                withLostTransactions.policy.with(RecoveryPolicy.Constraints.NONE.withRefusalOfKnownLoss(true));
+        RecoveryRecord.Result result = result(withLostTransactions.recover());
         assertThat(result.successor()).isEmpty();
         assertThat(result.errors()).first().asString().startsWith("3 transactions that db1:3306 had written by ");
-        assertThat(lossy.servers.server("db3").isIoRunning()).isTrue();
+        assertThat(withLostTransactions.servers.server("db3").isIoRunning()).isTrue();
     }
 
     @Test
-    void tellsTheGroupWhoLeadsTheClusterNowAndWhoIsOut() {
+    void publishesTheSuccessorAndDowntimesTheFailedPrimary() {
         incident.recover();
-        assertThat(incident.log.kinds())
+        assertThat(incident.log.changeTypes())
                 .filteredOn(kind -> kind.endsWith("Tag"))
                 .as("the original timeout of each repointed replica")
                 .containsExactlyInAnyOrder("PutTag", "DeleteTag", "PutTag", "DeleteTag");
-        assertThat(incident.log.kinds())
+        assertThat(incident.log.changeTypes())
                 .filteredOn(kind -> !kind.endsWith("Tag"))
                 .containsExactly(
                         "RegisterDetection",
@@ -170,7 +173,7 @@ class RecoveryLifecycleTest {
     }
 
     @Test
-    void whoReadsAFormerNameOfTheClusterFindsTheSuccessor() {
+    void pointsTheKeysOfAFormerClusterAliasToTheSuccessor() {
         incident.log.propose(new KeyValueChange.PutKeyValues(
                 new TreeMap<>(Map.of("mysql/master/sales", "db1:3306", "mysql/master/sales/ipv4", "10.0.0.1"))));
         incident.recover();
@@ -182,7 +185,7 @@ class RecoveryLifecycleTest {
     }
 
     @Test
-    void theSuccessorStandsBehindTheDomainOfTheCluster() {
+    void pointsTheClusterDomainToTheSuccessor() {
         incident.clusterDomain = "orders.example";
         incident.recover();
         assertThat(incident.log.state().registrations().hostAttributes().get(Registrations.NO_HOST))
@@ -192,9 +195,9 @@ class RecoveryLifecycleTest {
     }
 
     @Test
-    void hooksRunInOrderAndKnowTheOutcome() {
+    void hooksRunInOrderAndPostHooksReceiveTheSuccessor() {
         incident.recover();
-        assertThat(incident.points)
+        assertThat(incident.hookPointsRun)
                 .containsExactly(
                         HookPoint.ON_FAILURE_DETECTION,
                         HookPoint.PRE_FAILOVER,
@@ -202,11 +205,11 @@ class RecoveryLifecycleTest {
                         HookPoint.POST_TAKE_PRIMARY,
                         HookPoint.POST_PRIMARY_FAILOVER,
                         HookPoint.POST_FAILOVER);
-        assertThat(incident.told.values()).allMatch(c -> c.recoveryUid().equals(Incident.UID));
-        assertThat(incident.told)
+        assertThat(incident.hookContexts.values()).allMatch(c -> c.recoveryUid().equals(Incident.UID));
+        assertThat(incident.hookContexts)
                 .hasEntrySatisfying(
                         HookPoint.PRE_FAILOVER, c -> assertThat(c.successor()).isEmpty());
-        assertThat(incident.told)
+        assertThat(incident.hookContexts)
                 .hasEntrySatisfying(
                         HookPoint.POST_FAILOVER,
                         c -> assertThat(c.successor().map(s -> s.instance())).contains(key("db2")));
@@ -214,7 +217,7 @@ class RecoveryLifecycleTest {
 
     @Test
     void aHookThatFailsBeforeTheFailoverVetoesIt() {
-        incident.hook(HookPoint.PRE_FAILOVER, "echo not tonight; exit 3", Duration.ofSeconds(10));
+        incident.withHook(HookPoint.PRE_FAILOVER, "echo not tonight; exit 3", Duration.ofSeconds(10));
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.isSuccessful()).isFalse();
         assertThat(result.errors())
@@ -223,13 +226,13 @@ class RecoveryLifecycleTest {
                 .startsWith("vetoed by PreFailoverProcesses: hook 1 exited with status 3")
                 .endsWith("last output: not tonight");
         assertNothingWasTouched();
-        assertThat(incident.points).endsWith(HookPoint.POST_UNSUCCESSFUL_FAILOVER);
+        assertThat(incident.hookPointsRun).endsWith(HookPoint.POST_UNSUCCESSFUL_FAILOVER);
         assertThat(incident.record().isRunning()).isFalse();
     }
 
     @Test
-    void nobodyIsPromotedWhileTheDeadPrimaryIsNotFenced() {
-        incident.hook(HookPoint.FENCING, "echo no power switch; exit 1", Duration.ofSeconds(10));
+    void promotesNoReplicaIfTheFencingHookFails() {
+        incident.withHook(HookPoint.FENCING, "echo no power switch; exit 1", Duration.ofSeconds(10));
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.successor()).isEmpty();
         assertThat(result.errors())
@@ -237,27 +240,29 @@ class RecoveryLifecycleTest {
                 .asString()
                 .startsWith("db1:3306 is not fenced and may accept writes: vetoed by FencingProcesses: hook 1 exited")
                 .contains("last output: no power switch");
-        assertThat(incident.servers.writableAndUp()).isZero();
+        assertThat(incident.servers.countWritableReachableServers()).isZero();
         for (String replica : List.of("db2", "db3", "db4")) {
             assertThat(incident.servers.server(replica).source()).contains(key("db1"));
             assertThat(incident.servers.server(replica).isIoRunning())
                     .as(replica)
                     .isTrue();
         }
-        assertThat(incident.told)
+        assertThat(incident.hookContexts)
                 .hasEntrySatisfying(
                         HookPoint.FENCING,
                         c -> assertThat(c.successor().map(s -> s.instance())).contains(key("db2")));
-        assertThat(blocksFor(incident.record())).as("the block is brief, so that the failover is retried").isEqualTo(RecoveryRecord.BRIEF_BLOCK);
+        assertThat(blockDuration(incident.record()))
+                .as("the block is brief, so that the failover is retried")
+                .isEqualTo(RecoveryRecord.BRIEF_BLOCK);
     }
 
-    private static Duration blocksFor(RecoveryRecord recovery) {
+    private static Duration blockDuration(RecoveryRecord recovery) {
         return Duration.between(recovery.ended().orElseThrow(), recovery.activeUntil());
     }
 
     @Test
     void aHookThatHangsIsKilledAndCountsAsAVeto() {
-        incident.hook(HookPoint.PRE_FAILOVER, "sleep 60", Duration.ofMillis(200));
+        incident.withHook(HookPoint.PRE_FAILOVER, "sleep 60", Duration.ofMillis(200));
         assertThat(result(incident.recover()).errors())
                 .singleElement()
                 .asString()
@@ -266,66 +271,66 @@ class RecoveryLifecycleTest {
     }
 
     @Test
-    void aFailingDetectionHookStopsThisAttemptAndTheNextOnePassesIt() {
-        incident.hook(HookPoint.ON_FAILURE_DETECTION, "exit 1", Duration.ofSeconds(10));
+    void aFailingDetectionHookStopsOnlyTheFirstAttempt() {
+        incident.withHook(HookPoint.ON_FAILURE_DETECTION, "exit 1", Duration.ofSeconds(10));
         assertThat(incident.recover())
                 .isInstanceOfSatisfying(
                         RecoveryOutcome.NotAttempted.class,
-                        ended -> assertThat(ended.reason()).startsWith("vetoed by OnFailureDetectionProcesses"));
+                        outcome -> assertThat(outcome.reason()).startsWith("vetoed by OnFailureDetectionProcesses"));
         assertNothingWasTouched();
         assertThat(result(incident.recover()).successor()).contains(key("db2"));
     }
 
     @Test
-    void aFailingHookAfterwardsChangesNothing() {
-        incident.hook(HookPoint.POST_PRIMARY_FAILOVER, "exit 1", Duration.ofSeconds(10));
+    void aFailingPostHookDoesNotFailTheRecoveryByDefault() {
+        incident.withHook(HookPoint.POST_PRIMARY_FAILOVER, "exit 1", Duration.ofSeconds(10));
         assertThat(result(incident.recover()).isSuccessful()).isTrue();
-        assertThat(incident.points)
+        assertThat(incident.hookPointsRun)
                 .endsWith(HookPoint.POST_TAKE_PRIMARY, HookPoint.POST_PRIMARY_FAILOVER, HookPoint.POST_FAILOVER);
     }
 
     @Test
-    void aFailingHookAfterwardsMakesItFailWhereTheOperatorWantsThat() {
-        incident.hook(HookPoint.POST_PRIMARY_FAILOVER, "exit 7", Duration.ofSeconds(10));
+    void aFailingPostHookFailsTheRecoveryIfThePolicySaysSo() {
+        incident.withHook(HookPoint.POST_PRIMARY_FAILOVER, "exit 7", Duration.ofSeconds(10));
         incident.policy = incident.policy.failingWithHooks(true);
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.isSuccessful()).isFalse();
         assertThat(result.successor()).contains(key("db2"));
         assertThat(result.errors()).singleElement().asString().contains("PostMasterFailoverProcesses", "7");
-        assertThat(incident.points).endsWith(HookPoint.POST_FAILOVER);
+        assertThat(incident.hookPointsRun).endsWith(HookPoint.POST_FAILOVER);
         assertThat(incident.record().result()).contains(result);
         assertThat(incident.record().owesHooks()).isFalse();
         assertThat(incident.servers.server("db2").isWritable()).isTrue();
     }
 
     @Test
-    void hooksAfterASwapOfRolesKnowWhoIsAboveNow() {
-        incident.hook(HookPoint.POST_TAKE_PRIMARY, "echo \"$1 in place of $2\"", Duration.ofSeconds(10));
+    void thePostTakePrimaryHookReceivesTheNewAndTheOldPrimary() {
+        incident.withHook(HookPoint.POST_TAKE_PRIMARY, "echo \"$1 in place of $2\"", Duration.ofSeconds(10));
         incident.recover();
-        assertThat(incident.steps()).anyMatch(step -> step.contains("db2:3306 in place of db1:3306"));
+        assertThat(incident.timeline()).anyMatch(step -> step.contains("db2:3306 in place of db1:3306"));
     }
 
     @Test
     void aVetoBlocksTheClusterForHalfAMinuteOnly() {
-        incident.hook(HookPoint.PRE_FAILOVER, "exit 3", Duration.ofSeconds(10));
+        incident.withHook(HookPoint.PRE_FAILOVER, "exit 3", Duration.ofSeconds(10));
         incident.recover();
         RecoveryRecord vetoed = incident.record();
         assertThat(vetoed.activeUntil()).isEqualTo(vetoed.ended().orElseThrow().plusSeconds(30));
     }
 
     @Test
-    void aNodeThatEndsCanWaitForARecoveryAndItsLastStep() throws Exception {
+    void theRunnerEndsOnlyAfterTheRecoverysLastStep() throws Exception {
         CompletableFuture<Boolean> isEnded = new CompletableFuture<>();
-        incident.meanwhile.put(
+        incident.duringHook.put(
                 HookPoint.POST_FAILOVER,
                 () -> isEnded.complete(
                         incident.runner().ended().toCompletableFuture().isDone()));
-        assertThat(Incident.runnerOf(incident.surroundings()).ended().toCompletableFuture())
+        assertThat(Incident.runnerOf(incident.services()).ended().toCompletableFuture())
                 .isDone();
         incident.recover();
         incident.runner().ended().toCompletableFuture().get(60, TimeUnit.SECONDS);
         assertThat(isEnded.join()).isFalse();
-        assertThat(incident.steps().get(incident.steps().size() - 1)).startsWith("recovery finished");
+        assertThat(incident.timeline().get(incident.timeline().size() - 1)).startsWith("recovery finished");
     }
 
     @Test
@@ -336,12 +341,12 @@ class RecoveryLifecycleTest {
     }
 
     @Test
-    void aSecondRecoveryIsBlockedUnlessItIsForced() {
+    void aSecondAutomaticRecoveryIsBlocked() {
         incident.recover();
         incident.log.propose(
                 StatusWriter.release(incident.log, incident.failure().key(), Topologies.NOW)
                         .orElseThrow());
-        RecoveryRequest again = new RecoveryRequest(
+        RecoveryRequest secondRequest = new RecoveryRequest(
                 "uid-2",
                 incident.failure(),
                 Optional.of(RecoveryKind.PRIMARY),
@@ -350,22 +355,22 @@ class RecoveryLifecycleTest {
                 Optional.empty(),
                 false,
                 Optional.empty());
-        assertThat(incident.recover(again))
+        assertThat(incident.recover(secondRequest))
                 .isInstanceOfSatisfying(
                         RecoveryOutcome.NotAttempted.class,
-                        ended -> assertThat(ended.reason()).contains("blocks further recoveries until"));
+                        outcome -> assertThat(outcome.reason()).contains("blocks further recoveries until"));
     }
 
     @Test
-    void aFailureThatNeedsNoRecoveryIsAnnouncedOnly() {
+    void aFailureWithoutARecoveryKindRunsOnlyTheDetectionHook() {
         RecoveryRequest announcement = RecoveryRequest.automatic(
                 Incident.UID,
                 incident.failure(),
                 Optional.empty(),
                 incident.automatic().topology());
         assertThat(incident.recover(announcement)).isInstanceOf(RecoveryOutcome.NotAttempted.class);
-        assertThat(incident.points).containsExactly(HookPoint.ON_FAILURE_DETECTION);
-        assertThat(incident.log.kinds()).containsExactly("RegisterDetection");
+        assertThat(incident.hookPointsRun).containsExactly(HookPoint.ON_FAILURE_DETECTION);
+        assertThat(incident.log.changeTypes()).containsExactly("RegisterDetection");
     }
 
     @Test
@@ -384,7 +389,7 @@ class RecoveryLifecycleTest {
     void aCandidateThatDiesAfterTheMeasurementIsReplacedByTheNext() {
         incident.servers
                 .server("db2")
-                .before("reset", () -> incident.servers.server("db2").die());
+                .before("reset", () -> incident.servers.server("db2").makeUnreachable());
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.successor()).contains(key("db4"));
         assertThat(result.lostReplicas()).containsExactly(key("db2"));
@@ -393,51 +398,52 @@ class RecoveryLifecycleTest {
                 .asString()
                 .startsWith("db2:3306: reset replication: failed after")
                 .contains("done before: stop replication");
-        assertThat(incident.servers.writableAndUp()).isEqualTo(1);
+        assertThat(incident.servers.countWritableReachableServers()).isEqualTo(1);
     }
 
     /** db2 has the last rows, so db4 copies them from db2 before its promotion. */
     @Test
-    void aReplicaWhoseReceiverCannotBeStoppedHoldsNobodyUpAndFollowsLater() {
-        FakeServer connecting = incident.servers.server("db2");
-        connecting.failOn("stop", ProbeFailure.Kind.TIMEOUT);
-        incident.servers.server("db4").before("setReadOnly", () -> connecting.mend("stop"));
+    void promotesAnotherReplicaIfAnIoThreadCannotBeStoppedAndRepointsItLater() {
+        FakeServer connectingReplica = incident.servers.server("db2");
+        connectingReplica.failOn("stop", ProbeFailure.Kind.TIMEOUT);
+        incident.servers.server("db4").before("setReadOnly", () -> connectingReplica.stopFailing("stop"));
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.successor()).contains(key("db4"));
         assertThat(result.lostReplicas()).isEmpty();
-        assertThat(incident.servers.server("db4").executed().contains(connecting.executed()))
+        assertThat(incident.servers.server("db4").executed().contains(connectingReplica.executed()))
                 .isTrue();
-        Awaitility.await().untilAsserted(() -> assertThat(connecting.source()).contains(key("db4")));
+        Awaitility.await()
+                .untilAsserted(() -> assertThat(connectingReplica.source()).contains(key("db4")));
     }
 
     @Test
-    void theOnlyReplicaIsWaitedForUntilItCanBeStopped() {
-        Incident alone = new Incident(BLOCKING, "db1 primary refused\n+ db2 io-error gtid=1-900");
-        FakeServer connecting = alone.servers.server("db2");
-        connecting.before("stop", () -> {
-            connecting.failOn("stop", ProbeFailure.Kind.TIMEOUT);
-            connecting.before("readStatus", () -> connecting.mend("stop"));
+    void waitsForTheOnlyReplicaUntilItsIoThreadStops() {
+        Incident singleReplica = new Incident(EXECUTOR, "db1 primary refused\n+ db2 io-error gtid=1-900");
+        FakeServer connectingReplica = singleReplica.servers.server("db2");
+        connectingReplica.before("stop", () -> {
+            connectingReplica.failOn("stop", ProbeFailure.Kind.TIMEOUT);
+            connectingReplica.before("readStatus", () -> connectingReplica.stopFailing("stop"));
         });
-        RecoveryRecord.Result result = result(alone.recover());
+        RecoveryRecord.Result result = result(singleReplica.recover());
         assertThat(result.successor()).contains(key("db2"));
-        assertThat(alone.steps())
+        assertThat(singleReplica.timeline())
                 .contains("db2:3306 is waiting for a response from db1:3306, which blocks STOP REPLICA for"
                         + " up to a minute; no other replica may be promoted");
     }
 
     @Test
-    void aCandidateThatMayTakeWritesIsFencedAndTheNextPromoted() {
+    void fencesTheCandidateAndPromotesAnotherIfMakingItWritableTimesOut() {
         incident.servers.server("db2").failOn("setReadOnly", ProbeFailure.Kind.TIMEOUT);
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.successor()).contains(key("db4"));
         assertThat(result.lostReplicas()).containsExactly(key("db2"));
-        assertThat(incident.steps()).contains(FenceAttempts.candidateStep(Topologies.key("db2")));
+        assertThat(incident.timeline()).contains(FenceAttempts.candidateStep(Topologies.key("db2")));
         assertThat(incident.servers.server("db2").calls()).contains("setReadOnly false", "setReadOnly true");
         assertThat(incident.servers.server("db3").source()).contains(key("db4"));
     }
 
     @Test
-    void aReplicaThatDoesNotAnswerWhileItIsFrozenIsLost() {
+    void aReplicaIsLostIfItsPositionCannotBeRead() {
         incident.servers.server("db3").failOn("readStatus", ProbeFailure.Kind.TIMEOUT);
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.successor()).contains(key("db2"));
@@ -459,7 +465,7 @@ class RecoveryLifecycleTest {
     }
 
     @Test
-    void aReplicaThatOnlyDoesNotReplicateYetIsNotLost() {
+    void aRepointedReplicaIsNotLostIfOnlyItsVerificationFails() {
         incident.servers
                 .server("db3")
                 .before(
@@ -474,31 +480,32 @@ class RecoveryLifecycleTest {
     }
 
     @Test
-    void aRefusalTouchesNothingAndSaysWhy() {
-        Incident strict = new Incident(BLOCKING, DRAWING.replace("io-error", "io-error dc=other"));
-        strict.policy = strict.policy.with(RecoveryPolicy.Constraints.NONE.withSameDataCenter(true));
-        RecoveryRecord.Result result = result(strict.recover());
+    void aRefusedFailoverStopsNoIoThreadAndReportsTheReason() {
+        Incident sameDataCenterOnly = new Incident(EXECUTOR, TOPOLOGY.replace("io-error", "io-error dc=other"));
+        sameDataCenterOnly.policy =
+                sameDataCenterOnly.policy.with(RecoveryPolicy.Constraints.NONE.withSameDataCenter(true));
+        RecoveryRecord.Result result = result(sameDataCenterOnly.recover());
         assertThat(result.errors())
                 .contains("no replica of db1:3306 may be promoted", "no replica is promoted")
                 .anyMatch(e -> e.startsWith("db2:3306 is not promoted: it is in data center 'other'"));
-        assertThat(strict.servers.server("db2").calls()).doesNotContain("stop IO");
-        assertThat(strict.points).endsWith(HookPoint.POST_UNSUCCESSFUL_FAILOVER);
+        assertThat(sameDataCenterOnly.servers.server("db2").calls()).doesNotContain("stop IO");
+        assertThat(sameDataCenterOnly.hookPointsRun).endsWith(HookPoint.POST_UNSUCCESSFUL_FAILOVER);
     }
 
     @Test
-    void whoeverIsFrozenInVainIsLetGoAgain() {
+    void restartsStoppedIoThreadsIfTheFailoverIsRefused() {
         incident.policy =
                 incident.policy.with(RecoveryPolicy.Constraints.NONE.withRelayLogs(RecoveryPolicy.RelayLogs.REFUSE));
-        Incident behind = new Incident(BLOCKING, "db1 primary refused\n+ db2 io-error gtid=1-900 retrieved=1-905");
-        behind.policy = incident.policy;
-        behind.servers.server("db2").holdApplying();
-        RecoveryRecord.Result result = result(behind.recover());
+        Incident withBacklog = new Incident(EXECUTOR, "db1 primary refused\n+ db2 io-error gtid=1-900 retrieved=1-905");
+        withBacklog.policy = incident.policy;
+        withBacklog.servers.server("db2").pauseApplier();
+        RecoveryRecord.Result result = result(withBacklog.recover());
         assertThat(result.isSuccessful()).isFalse();
-        assertThat(behind.servers.server("db2").isIoRunning()).isTrue();
+        assertThat(withBacklog.servers.server("db2").isIoRunning()).isTrue();
     }
 
     @Test
-    void losingTheLeadershipHalfWayStopsBeforeTheNextChange() {
+    void stopsBeforeTheNextChangeIfTheLeadershipIsLost() {
         incident.servers.server("db2").before("reset", incident.log::loseLeadership);
         assertThat(incident.recover())
                 .isEqualTo(
@@ -508,8 +515,8 @@ class RecoveryLifecycleTest {
     }
 
     @Test
-    void aNewEpochIsNotTheOldOneThoughTheSameNodeLeads() {
-        incident.servers.server("db2").before("reset", () -> incident.log.lead(9));
+    void isInterruptedIfTheSameNodeIsReelectedInANewEpoch() {
+        incident.servers.server("db2").before("reset", () -> incident.log.becomeLeader(9));
         assertThat(incident.recover()).isInstanceOf(RecoveryOutcome.Interrupted.class);
         assertThat(incident.servers.server("db2").isWritable()).isFalse();
         assertThat(incident.log.state().recoveries().running())
@@ -519,20 +526,20 @@ class RecoveryLifecycleTest {
 
     @Test
     void aCancelledRecoveryStopsBeforeTheNextChange() {
-        Incident slow = new Incident(BLOCKING, DRAWING);
-        slow.servers.server("db2").before("reset", () -> {
-            slow.runner().cancel(Incident.UID, "an operator stopped it");
-            slow.log.awaitStep(Incident.UID, "cancelled: an operator stopped it");
+        Incident cancelled = new Incident(EXECUTOR, TOPOLOGY);
+        cancelled.servers.server("db2").before("reset", () -> {
+            cancelled.runner().cancel(Incident.UID, "an operator stopped it");
+            cancelled.log.awaitStep(Incident.UID, "cancelled: an operator stopped it");
         });
-        slow.start(slow.automatic());
-        assertThat(result(slow.await()).errors()).contains("interrupted: an operator stopped it");
-        assertThat(slow.points).endsWith(HookPoint.POST_UNSUCCESSFUL_FAILOVER);
-        assertThat(slow.servers.server("db2").isWritable()).isFalse();
-        assertThat(slow.record().isRunning()).isFalse();
+        cancelled.start(cancelled.automatic());
+        assertThat(result(cancelled.await()).errors()).contains("interrupted: an operator stopped it");
+        assertThat(cancelled.hookPointsRun).endsWith(HookPoint.POST_UNSUCCESSFUL_FAILOVER);
+        assertThat(cancelled.servers.server("db2").isWritable()).isFalse();
+        assertThat(cancelled.record().isRunning()).isFalse();
     }
 
     @Test
-    void aNodeThatDoesNotLeadBeginsNothing() {
+    void aFollowerStartsNoRecovery() {
         incident.log.loseLeadership();
         assertThat(incident.recover())
                 .isEqualTo(
@@ -540,7 +547,7 @@ class RecoveryLifecycleTest {
     }
 
     @Test
-    void whatWasLeftByAnEarlierEpochIsAbandonedAndBlocksNobody() {
+    void aRecoveryOfAnEarlierEpochBlocksOthersOnlyUntilItIsAbandoned() {
         incident.log.propose(new RecoveryChange.RegisterRecovery(
                 "old",
                 RecoveryKind.PRIMARY,
@@ -553,20 +560,20 @@ class RecoveryLifecycleTest {
                 Duration.ofHours(1)));
         assertThat(incident.recover()).isInstanceOf(RecoveryOutcome.NotAttempted.class);
         List<RecoveryRecord> abandoned = incident.log.state().recoveries().running();
-        abandoned.forEach(old -> incident.log.propose(Abandonment.of(old, Instant.now())));
+        abandoned.forEach(recovery -> incident.log.propose(Abandonment.of(recovery, Instant.now())));
         assertThat(abandoned).extracting(RecoveryRecord::uid).containsExactly("old");
         assertThat(result(incident.recover()).successor()).contains(key("db2"));
     }
 
     @Test
-    void thePrimaryIsClosedForWritesIfItComesBack() throws InterruptedException {
-        CountDownLatch tried = new CountDownLatch(1);
-        incident.servers.server("db1").before("setReadOnly", tried::countDown);
+    void triesToSetTheOldPrimaryReadOnlyIfItReturns() throws InterruptedException {
+        CountDownLatch setReadOnlyAttempted = new CountDownLatch(1);
+        incident.servers.server("db1").before("setReadOnly", setReadOnlyAttempted::countDown);
         incident.servers
                 .server("db2")
-                .before("setReadOnly", () -> incident.servers.server("db1").comeUp());
+                .before("setReadOnly", () -> incident.servers.server("db1").makeReachable());
         assertThat(result(incident.recover()).isSuccessful()).isTrue();
-        assertThat(tried.await(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(setReadOnlyAttempted.await(60, TimeUnit.SECONDS)).isTrue();
     }
 
     private void assertNothingWasTouched() {

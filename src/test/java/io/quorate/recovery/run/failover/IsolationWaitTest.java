@@ -21,15 +21,18 @@ class IsolationWaitTest {
         "true, 3000, dc=e, dc=w, 11",
         "true, 1000, dc=e, dc=e, 0"
     })
-    void waitsUnlessAReplicaBesideThePrimaryAnswers(
-            boolean isOn, int electionMillis, String primary, String replica, int seconds) {
-        Map<Key<?>, Object> given = Map.of(
-                RecoveryKeys.FENCE_ISOLATED_PRIMARY, isOn, RaftKeys.RAFT_ELECTION_TIMEOUT_MILLIS, electionMillis);
+    void waitsUnlessAReplicaInThePrimarysDataCenterAnswers(
+            boolean fencesIsolatedPrimary, int electionMillis, String primary, String replica, int seconds) {
+        Map<Key<?>, Object> overrides = Map.of(
+                RecoveryKeys.FENCE_ISOLATED_PRIMARY,
+                fencesIsolatedPrimary,
+                RaftKeys.RAFT_ELECTION_TIMEOUT_MILLIS,
+                electionMillis);
         Values values = new Values() {
             @Override
             @SuppressWarnings("unchecked") // each value has its key's type
             public <T> T get(Key<T> key) {
-                return (T) given.getOrDefault(key, Values.DEFAULTS.get(key));
+                return (T) overrides.getOrDefault(key, Values.DEFAULTS.get(key));
             }
         };
         Topology topology =

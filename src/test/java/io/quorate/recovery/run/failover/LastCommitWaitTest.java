@@ -21,36 +21,36 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class LastCommitWaitTest {
 
-    private static final ExecutorService BLOCKING = Executors.newCachedThreadPool();
+    private static final ExecutorService EXECUTOR = Executors.newCachedThreadPool();
 
     @AfterAll
     static void stop() {
-        BLOCKING.shutdownNow();
+        EXECUTOR.shutdownNow();
     }
 
-    private final Incident incident = new Incident(BLOCKING, """
+    private final Incident incident = new Incident(EXECUTOR, """
             db1 primary gtid=1-905
             + db2 gtid=1-900
             """);
 
     @Test
     void theWaitForALaggingReplicaEndsAtTheLimit() {
-        incident.servers.server("db2").receiveAfter(Integer.MAX_VALUE);
-        assertThat(awaited().written().flatMap(LastWrites::executed))
+        incident.servers.server("db2").receiveAfterStatusQueries(Integer.MAX_VALUE);
+        assertThat(awaitLastCommit().written().flatMap(LastWrites::executed))
                 .contains(incident.servers.server("db1").executed());
     }
 
     @Test
     void noReplicaIsPolledIfThePrimaryIsDown() {
-        incident.servers.server("db1").die();
-        assertThat(awaited().written()).isEmpty();
+        incident.servers.server("db1").makeUnreachable();
+        assertThat(awaitLastCommit().written()).isEmpty();
         assertThat(incident.servers.server("db2").calls()).isEmpty();
     }
 
-    private PrimaryFailure awaited() {
+    private PrimaryFailure awaitLastCommit() {
         RecoveryRequest request = incident.forced(Optional.empty());
         try (RecoveryContext context =
-                new RecoveryContext(request, incident.surroundings(), LeaderLease.now(incident.log), Optional::empty)) {
+                new RecoveryContext(request, incident.services(), LeaderLease.now(incident.log), Optional::empty)) {
             return new LastCommitWait(context, new DeadPrimaryPlanner(context.policy()), Duration.ofMillis(100))
                     .await(new PrimaryFailure(request.topology(), Topologies.key("db1"), Optional.empty()), false);
         }

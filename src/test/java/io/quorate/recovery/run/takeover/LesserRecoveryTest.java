@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 /** A forced failover starts while the recovery of an intermediate source is running. */
 class LesserRecoveryTest {
 
-    private static final Duration AT_MOST = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final FailureSummary FAILURE = new FailureSummary(
             key("db3"),
             "DeadIntermediateMaster",
@@ -47,7 +47,7 @@ class LesserRecoveryTest {
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final CompletableFuture<Void> testEnded = new CompletableFuture<>();
-    private final TakeoverFixture handover = new TakeoverFixture(threads, """
+    private final TakeoverFixture fixture = new TakeoverFixture(threads, """
             db1 primary gtid=1-905
             + db2 gtid=1-905
             + db3 refused
@@ -61,82 +61,82 @@ class LesserRecoveryTest {
     }
 
     @Test
-    void theLesserRecoveryIsCancelled() {
+    void aForcedFailoverCancelsTheIntermediateRecovery() {
         CompletableFuture<Void> isInHook = new CompletableFuture<>();
-        handover.meanwhile.put(HookPoint.PRE_FAILOVER, () -> {
+        fixture.duringHook.put(HookPoint.PRE_FAILOVER, () -> {
             if (isInHook.complete(null)) {
                 testEnded.join();
             }
         });
-        CompletionStage<RecoveryOutcome> lesser = handover.runner()
+        CompletionStage<RecoveryOutcome> intermediateRecovery = fixture.runner()
                 .start(RecoveryRequest.forced(
                         "lesser",
                         FAILURE,
                         RecoveryKind.INTERMEDIATE_SOURCE,
-                        handover.topology,
+                        fixture.topology,
                         Optional.empty(),
                         false));
-        assertThat(isInHook).succeedsWithin(AT_MOST);
+        assertThat(isInHook).succeedsWithin(TIMEOUT);
 
         assertThat(result(force(false)).successor()).contains(key("db2"));
-        assertThat(handover.servers.writableAndUp()).isEqualTo(1);
-        assertThat(lesser)
-                .succeedsWithin(AT_MOST)
+        assertThat(fixture.servers.countWritableReachableServers()).isEqualTo(1);
+        assertThat(intermediateRecovery)
+                .succeedsWithin(TIMEOUT)
                 .satisfies(outcome -> assertThat(result(outcome).isSuccessful()).isFalse());
     }
 
     @Test
     void aDryRunCancelsNothing() {
-        registerLesser(handover.log.leadership().epoch());
+        registerIntermediateRecovery(fixture.log.leadership().epoch());
         assertThat(force(true)).isInstanceOf(RecoveryOutcome.Previewed.class);
-        assertThat(handover.record().isRunning()).isTrue();
+        assertThat(fixture.record().isRunning()).isTrue();
     }
 
     @Test
-    void theFailoverIsRefusedIfTheLesserRecoveryDoesNotEnd() {
-        Tasks tasks = waitForAnotherLeadersRecovery(() -> {});
+    void theFailoverIsRefusedIfTheIntermediateRecoveryDoesNotEnd() {
+        Tasks tasks = registerRecoveryOfEarlierLeader(() -> {});
         assertThat(force(false))
                 .isInstanceOfSatisfying(
                         RecoveryOutcome.Refused.class,
                         refused -> assertThat(refused.obstacles().get(0).code()).isEqualTo(RefusalCode.WRONG_STATE));
         assertThat(Duration.ofNanos(tasks.nanoTime())).isEqualTo(Duration.ofSeconds(30));
-        assertThat(handover.servers.server("db1").isWritable()).isTrue();
+        assertThat(fixture.servers.server("db1").isWritable()).isTrue();
     }
 
     @Test
     void aPrimaryThatWasReplacedDuringTheWaitIsNotReplacedAgain() {
-        waitForAnotherLeadersRecovery(() -> {
-            try (ServerGateway db2 = handover.servers.forOperations(key("db2"))) {
+        registerRecoveryOfEarlierLeader(() -> {
+            try (ServerGateway db2 = fixture.servers.forOperations(key("db2"))) {
                 db2.stopReplication("", ReplicationThreads.BOTH);
                 db2.resetReplication("");
                 db2.setReadOnly(false, false);
             } catch (ServerException e) {
                 throw new AssertionError(e);
             }
-            handover.log.propose(new RecoveryChange.AbandonRecovery("lesser", "cancelled", Instant.now()));
+            fixture.log.propose(new RecoveryChange.AbandonRecovery("lesser", "cancelled", Instant.now()));
         });
         assertThat(force(false)).isInstanceOf(RecoveryOutcome.Refused.class);
-        assertThat(handover.log.state().recoveries().recoveries())
+        assertThat(fixture.log.state().recoveries().recoveries())
                 .extracting(RecoveryRecord::kind)
                 .containsExactly(RecoveryKind.INTERMEDIATE_SOURCE);
     }
 
     private RecoveryOutcome force(boolean isDryRun) {
-        return handover.force("force-master-failover", Optional.empty(), isDryRun);
+        return fixture.force("force-master-failover", Optional.empty(), isDryRun);
     }
 
-    private void registerLesser(long epoch) {
-        handover.log.propose(new RecoveryChange.RegisterRecovery(
-                "lesser", RecoveryKind.INTERMEDIATE_SOURCE, FAILURE, "n2", epoch, 0, true, Instant.now(), AT_MOST));
+    private void registerIntermediateRecovery(long epoch) {
+        fixture.log.propose(new RecoveryChange.RegisterRecovery(
+                "lesser", RecoveryKind.INTERMEDIATE_SOURCE, FAILURE, "n2", epoch, 0, true, Instant.now(), TIMEOUT));
     }
 
     /** This node cannot cancel a recovery of an earlier epoch. */
-    private Tasks waitForAnotherLeadersRecovery(Runnable onSleep) {
-        long epoch = handover.log.leadership().epoch();
-        registerLesser(epoch);
-        handover.log.lead(epoch + 1);
+    private Tasks registerRecoveryOfEarlierLeader(Runnable onSleep) {
+        long epoch = fixture.log.leadership().epoch();
+        registerIntermediateRecovery(epoch);
+        fixture.log.becomeLeader(epoch + 1);
         Tasks tasks = new ManualTasks(onSleep);
-        handover.tasks = tasks;
+        fixture.tasks = tasks;
         return tasks;
     }
 }

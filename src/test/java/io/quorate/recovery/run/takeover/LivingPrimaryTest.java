@@ -18,52 +18,54 @@ import org.junit.jupiter.api.Test;
 /** A forced failover of a running primary keeps every acknowledged commit, or reports the loss. */
 class LivingPrimaryTest {
 
-    private static final GtidSet LAST = GtidSet.parse("00000000-0000-0000-0000-000000000001:906-908");
-    private static final ExecutorService BLOCKING = Executors.newCachedThreadPool();
+    private static final GtidSet LAST_COMMITS = GtidSet.parse("00000000-0000-0000-0000-000000000001:906-908");
+    private static final ExecutorService EXECUTOR = Executors.newCachedThreadPool();
 
     @AfterAll
     static void stop() {
-        BLOCKING.shutdownNow();
+        EXECUTOR.shutdownNow();
     }
 
-    private final TakeoverFixture handover = new TakeoverFixture(BLOCKING, """
+    private final TakeoverFixture fixture = new TakeoverFixture(EXECUTOR, """
             db1 primary gtid=1-905
             + db2 gtid=1-905
             + db3 gtid=1-905
             """);
-    private final FakeServer primary = handover.servers.server("db1");
+    private final FakeServer primary = fixture.servers.server("db1");
 
     @Test
     void ioThreadsAreStoppedOnlyAfterAReplicaHasTheLastCommit() {
         primary.before("setReadOnly", () -> {
-            primary.commit(LAST);
-            handover.servers.server("db2").receiveAfter(3);
-            handover.servers.server("db3").receiveAfter(1000);
+            primary.commit(LAST_COMMITS);
+            fixture.servers.server("db2").receiveAfterStatusQueries(3);
+            fixture.servers.server("db3").receiveAfterStatusQueries(1000);
         });
-        RecoveryRecord.Result result = result(handover.force("force-master-failover", Optional.empty(), false));
+        RecoveryRecord.Result result = result(fixture.force("force-master-failover", Optional.empty(), false));
         assertThat(result.successor()).contains(key("db2"));
-        assertThat(handover.servers.server("db2").executed().contains(LAST)).isTrue();
+        assertThat(fixture.servers.server("db2").executed().contains(LAST_COMMITS))
+                .isTrue();
         assertThat(result.loss()).isEmpty();
-        assertThat(handover.steps())
+        assertThat(fixture.timeline())
                 .anyMatch(step -> step.startsWith("db2:3306 has received all that db1:3306 committed, "));
     }
 
     /** The named successor cannot replicate from a newer version. */
     @Test
     void theWaitIgnoresAReplicaFromWhichTheNamedSuccessorCannotCopy() {
-        TakeoverFixture mixed = new TakeoverFixture(BLOCKING, """
+        TakeoverFixture mixedVersions = new TakeoverFixture(EXECUTOR, """
                 db1 primary gtid=1-905 version=8.0.31
                 + db2 gtid=1-905 version=8.0.31
                 + db3 gtid=1-905 version=8.4.0
                 """);
-        mixed.servers.server("db1").before("setReadOnly", () -> {
-            mixed.servers.server("db1").commit(LAST);
-            mixed.servers.server("db2").receiveAfter(10);
-            mixed.servers.server("db3").receiveAfter(1);
+        mixedVersions.servers.server("db1").before("setReadOnly", () -> {
+            mixedVersions.servers.server("db1").commit(LAST_COMMITS);
+            mixedVersions.servers.server("db2").receiveAfterStatusQueries(10);
+            mixedVersions.servers.server("db3").receiveAfterStatusQueries(1);
         });
-        RecoveryRecord.Result result = result(mixed.force("force-master-takeover", Optional.of("db2"), false));
+        RecoveryRecord.Result result = result(mixedVersions.force("force-master-takeover", Optional.of("db2"), false));
         assertThat(result.successor()).contains(key("db2"));
-        assertThat(mixed.servers.server("db2").executed().contains(LAST)).isTrue();
+        assertThat(mixedVersions.servers.server("db2").executed().contains(LAST_COMMITS))
+                .isTrue();
     }
 
     /** A new connection to a busy server is slow; the connection that set it read-only is still open. */
@@ -71,27 +73,27 @@ class LivingPrimaryTest {
     void aPrimaryThatWasSetReadOnlyNeedNotAnswerAPing() {
         primary.failOn("ping", ProbeFailure.Kind.TIMEOUT);
         primary.before("setReadOnly", () -> {
-            primary.commit(LAST);
+            primary.commit(LAST_COMMITS);
             List.of("db2", "db3")
-                    .forEach(replica -> handover.servers.server(replica).receiveAfter(3));
+                    .forEach(replica -> fixture.servers.server(replica).receiveAfterStatusQueries(3));
         });
-        RecoveryRecord.Result result = result(handover.force("force-master-failover", Optional.empty(), false));
+        RecoveryRecord.Result result = result(fixture.force("force-master-failover", Optional.empty(), false));
         FakeServer successor =
-                handover.servers.server(result.successor().orElseThrow().host());
-        assertThat(successor.executed().contains(LAST)).isTrue();
+                fixture.servers.server(result.successor().orElseThrow().host());
+        assertThat(successor.executed().contains(LAST_COMMITS)).isTrue();
     }
 
     @Test
     void transactionsThatNoReplicaCanReceiveAreReportedAsLost() {
         primary.before("setReadOnly", () -> {
-            primary.commit(LAST);
+            primary.commit(LAST_COMMITS);
             List.of("db2", "db3")
-                    .forEach(replica -> handover.servers.server(replica).stopReceiving());
+                    .forEach(replica -> fixture.servers.server(replica).stopIoThread());
         });
-        RecoveryRecord.Result result = result(handover.force("force-master-failover", Optional.empty(), false));
+        RecoveryRecord.Result result = result(fixture.force("force-master-failover", Optional.empty(), false));
         assertThat(result.successor()).isPresent();
-        assertThat(result.loss().orElseThrow().transactions()).isEqualTo(LAST.toLine());
-        assertThat(handover.steps())
+        assertThat(result.loss().orElseThrow().transactions()).isEqualTo(LAST_COMMITS.toLine());
+        assertThat(fixture.timeline())
                 .anyMatch(step -> step.startsWith("no replica that may be promoted has received all that db1:3306"));
     }
 }

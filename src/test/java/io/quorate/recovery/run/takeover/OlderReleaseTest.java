@@ -24,14 +24,14 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class OlderReleaseTest {
 
-    private static final ExecutorService BLOCKING = Executors.newCachedThreadPool();
+    private static final ExecutorService EXECUTOR = Executors.newCachedThreadPool();
 
     @AfterAll
     static void stop() {
-        BLOCKING.shutdownNow();
+        EXECUTOR.shutdownNow();
     }
 
-    private final TakeoverFixture cluster = new TakeoverFixture(BLOCKING, """
+    private final TakeoverFixture fixture = new TakeoverFixture(EXECUTOR, """
             db1 primary read-only gtid=1-9
             + db2 gtid=1-9
               + db3 gtid=1-9 stopped
@@ -39,24 +39,24 @@ class OlderReleaseTest {
             """);
 
     @Test
-    void itsTakeoverIsRolledBackWithoutStartingAStoppedReplica() {
+    void rollsBackAnOlderReleasesTakeoverWithoutStartingAStoppedReplica() {
         RecoveryRecord interrupted = interruptedTakeover();
-        cluster.log.lead(9);
+        fixture.log.becomeLeader(9);
 
-        RecoveryRecord.Result result = TakeoverFixture.result(cluster.runner()
-                .start(RecoveryRequest.resuming("uid-2", interrupted, cluster.topology))
+        RecoveryRecord.Result result = TakeoverFixture.result(fixture.runner()
+                .start(RecoveryRequest.resuming("uid-2", interrupted, fixture.topology))
                 .toCompletableFuture()
                 .join());
 
-        assertThat(cluster.servers.server("db3").isReplicating()).isFalse();
+        assertThat(fixture.servers.server("db3").isReplicating()).isFalse();
         assertThat(result.errors())
                 .filteredOn(error -> error.contains("db3:3306"))
                 .hasSize(1);
         assertThat(result.errors()).noneMatch(error -> error.contains("db4:3306"));
-        assertThat(cluster.servers.server("db1").isWritable()).isTrue();
-        assertThat(cluster.sourceOf("db3")).contains(key("db1"));
-        assertThat(cluster.sourceOf("db4")).contains(key("db1"));
-        assertThat(cluster.servers.server("db4").isReplicating()).isTrue();
+        assertThat(fixture.servers.server("db1").isWritable()).isTrue();
+        assertThat(fixture.sourceOf("db3")).contains(key("db1"));
+        assertThat(fixture.sourceOf("db4")).contains(key("db1"));
+        assertThat(fixture.servers.server("db4").isReplicating()).isTrue();
     }
 
     private RecoveryRecord interruptedTakeover() {
@@ -65,7 +65,7 @@ class OlderReleaseTest {
                 "DeadMaster",
                 "db2:3306 takes over from db1:3306 as planned",
                 List.of(),
-                cluster.topology.name(),
+                fixture.topology.name(),
                 "orders",
                 "",
                 true,
@@ -86,7 +86,7 @@ class OlderReleaseTest {
                                 Duration.ZERO),
                         new RecordIntent("uid-1", 7, intent))
                 .forEach(change ->
-                        cluster.log.propose(change).toCompletableFuture().join());
-        return cluster.record();
+                        fixture.log.propose(change).toCompletableFuture().join());
+        return fixture.record();
     }
 }

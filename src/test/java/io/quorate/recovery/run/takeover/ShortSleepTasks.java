@@ -7,42 +7,42 @@ import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
 
 /** Shortens each sleep, such as an interrupted takeover's wait for its lease. Timeouts are unchanged. */
-record ShortSleepTasks(Tasks real) implements Tasks {
+record ShortSleepTasks(Tasks delegate) implements Tasks {
 
     private static final Duration MAX_SLEEP = Duration.ofMillis(300);
 
     @Override
     public void sleep(Duration length) {
-        real.sleep(length.compareTo(MAX_SLEEP) < 0 ? length : MAX_SLEEP);
+        delegate.sleep(length.compareTo(MAX_SLEEP) < 0 ? length : MAX_SLEEP);
     }
 
     @Override
     public Instant instant() {
-        return real.instant();
+        return delegate.instant();
     }
 
     @Override
     public long nanoTime() {
-        return real.nanoTime();
+        return delegate.nanoTime();
     }
 
     @Override
     public RandomGenerator random() {
-        return real.random();
+        return delegate.random();
     }
 
     @Override
     public void execute(Runnable task) {
-        real.execute(task);
+        delegate.execute(task);
     }
 
     @Override
     public void schedule(Duration delay, Runnable task) {
-        real.schedule(delay, task);
+        delegate.schedule(delay, task);
     }
 
     @Override
     public boolean waitFor(CompletionStage<?> stage, Duration limit) {
-        return real.waitFor(stage, limit);
+        return delegate.waitFor(stage, limit);
     }
 }

@@ -40,38 +40,38 @@ import org.jspecify.annotations.Nullable;
 final class TakeoverFixture {
 
     static final String CLUSTER_DOMAIN = "orders.example";
-    private static final Duration AT_MOST = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     final FakeServers servers;
     final FakeLog log = new FakeLog("n1", 7);
     final Topology topology;
-    final List<HookPoint> points = Collections.synchronizedList(new ArrayList<>());
-    final Map<HookPoint, HookContext> told = Collections.synchronizedMap(new EnumMap<>(HookPoint.class));
+    final List<HookPoint> hookPointsRun = Collections.synchronizedList(new ArrayList<>());
+    final Map<HookPoint, HookContext> hookContexts = Collections.synchronizedMap(new EnumMap<>(HookPoint.class));
     /** An action to run at each hook point, just before the hooks. */
-    final Map<HookPoint, Runnable> meanwhile = new EnumMap<>(HookPoint.class);
+    final Map<HookPoint, Runnable> duringHook = new EnumMap<>(HookPoint.class);
 
     HookSettings hooks = HookSettings.none();
-    RecoveryPolicy rules = RecoveryPolicy.DEFAULT;
+    RecoveryPolicy recoveryPolicy = RecoveryPolicy.DEFAULT;
     Duration window = Duration.ofSeconds(2);
     OperationPolicy operations = TakeoverPolicy.DEFAULT.operations();
     Tasks tasks;
-    private final ExecutorService blocking;
+    private final ExecutorService executor;
     private final RecoveryActivity activity = new RecoveryActivity();
     private @Nullable RecoveryRunner runner;
 
-    TakeoverFixture(ExecutorService blocking, String drawing) {
-        this.blocking = blocking;
-        this.tasks = new ThreadTasks(blocking, InstantSource.system());
-        this.topology = Topologies.parse(drawing, InstantSource.system().instant());
+    TakeoverFixture(ExecutorService executor, String topologyText) {
+        this.executor = executor;
+        this.tasks = new ThreadTasks(executor, InstantSource.system());
+        this.topology = Topologies.parse(topologyText, InstantSource.system().instant());
         this.servers = FakeServers.of(topology);
     }
 
-    void hook(HookPoint point, String command) {
+    void setHook(HookPoint point, String command) {
         hooks = HookSettings.of(Map.of(point, List.of(command)), "bash", Duration.ofSeconds(10), Set.of());
     }
 
     TakeoverPolicy policy() {
-        return new TakeoverPolicy(rules, operations, window);
+        return new TakeoverPolicy(recoveryPolicy, operations, window);
     }
 
     /** Created on first use, with the hooks and rules that are set by then. */
@@ -85,12 +85,12 @@ final class TakeoverFixture {
     private RecoveryOutcome call(Function<TakeoverService, RecoveryOutcome> command) {
         TakeoverService service = new TakeoverService(
                 services(), runner(), this::policy, key -> CompletableFuture.completedFuture(Optional.empty()));
-        return CompletableFuture.supplyAsync(() -> command.apply(service), blocking)
-                .orTimeout(AT_MOST.toSeconds(), TimeUnit.SECONDS)
+        return CompletableFuture.supplyAsync(() -> command.apply(service), executor)
+                .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .join();
     }
 
-    RecoveryOutcome to(String target) {
+    RecoveryOutcome switchTo(String target) {
         return run(new TakeoverRequest(Optional.of(Topologies.key(target)), false, true), false);
     }
 
@@ -116,24 +116,24 @@ final class TakeoverFixture {
                 servers,
                 (point, values, listener) -> {
                     if (values instanceof HookContext context) {
-                        told.put(point, context);
+                        hookContexts.put(point, context);
                     }
-                    points.add(point);
-                    meanwhile.getOrDefault(point, () -> {}).run();
+                    hookPointsRun.add(point);
+                    duringHook.getOrDefault(point, () -> {}).run();
                     return hookRunner.run(point, values, listener);
                 },
-                Policies.uniform(rules),
+                Policies.uniform(recoveryPolicy),
                 "mysql/master",
                 tasks,
-                blocking,
+                executor,
                 activity);
     }
 
-    static RecoveryRecord.Result result(RecoveryOutcome report) {
-        if (report instanceof RecoveryOutcome.Completed ended) {
-            return ended.result();
+    static RecoveryRecord.Result result(RecoveryOutcome outcome) {
+        if (outcome instanceof RecoveryOutcome.Completed completed) {
+            return completed.result();
         }
-        throw new AssertionError("not completed: " + report);
+        throw new AssertionError("not completed: " + outcome);
     }
 
     RecoveryRecord record() {
@@ -141,7 +141,7 @@ final class TakeoverFixture {
         return all.get(all.size() - 1);
     }
 
-    List<String> steps() {
+    List<String> timeline() {
         return log.steps(record().uid());
     }
 

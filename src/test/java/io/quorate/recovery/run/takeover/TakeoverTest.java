@@ -45,79 +45,79 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class TakeoverTest {
 
-    private static final String DRAWING = """
+    private static final String TOPOLOGY = """
             db1 primary gtid=1-905
             + db2 gtid=1-900
             + db3 gtid=1-905
             + db4 gtid=1-903
             """;
 
-    private static final ExecutorService BLOCKING = Executors.newCachedThreadPool();
+    private static final ExecutorService EXECUTOR = Executors.newCachedThreadPool();
 
     @AfterAll
     static void stop() {
-        BLOCKING.shutdownNow();
+        EXECUTOR.shutdownNow();
     }
 
-    private final TakeoverFixture handover = fixture(DRAWING);
+    private final TakeoverFixture fixture = newFixture(TOPOLOGY);
 
-    private static TakeoverFixture fixture(String drawing) {
-        TakeoverFixture fixture = new TakeoverFixture(BLOCKING, drawing);
+    private static TakeoverFixture newFixture(String topologyText) {
+        TakeoverFixture fixture = new TakeoverFixture(EXECUTOR, topologyText);
         fixture.tasks = new ShortSleepTasks(fixture.tasks);
         return fixture;
     }
 
     @Test
     void thePrimaryAndTheTargetSwapRolesAndTheOtherReplicasFollow() {
-        RecoveryRecord.Result result = result(handover.to("db2"));
+        RecoveryRecord.Result result = result(fixture.switchTo("db2"));
 
         assertThat(result.errors()).isEmpty();
         assertThat(result.isSuccessful()).isTrue();
         assertThat(result.successor()).contains(key("db2"));
         assertThat(result.method()).isEqualTo("MasterRecoveryGTID");
-        assertThat(handover.servers.writableAndUp()).isEqualTo(1);
-        assertThat(handover.servers.server("db2").isWritable()).isTrue();
-        assertThat(handover.sourceOf("db2")).isEmpty();
+        assertThat(fixture.servers.countWritableReachableServers()).isEqualTo(1);
+        assertThat(fixture.servers.server("db2").isWritable()).isTrue();
+        assertThat(fixture.sourceOf("db2")).isEmpty();
         for (String other : List.of("db1", "db3", "db4")) {
-            assertThat(handover.sourceOf(other)).contains(key("db2"));
-            assertThat(handover.servers.server(other).isReplicating()).isTrue();
+            assertThat(fixture.sourceOf(other)).contains(key("db2"));
+            assertThat(fixture.servers.server(other).isReplicating()).isTrue();
         }
-        assertThat(handover.servers.server("db2").executed())
-                .isEqualTo(handover.servers.server("db1").executed());
-        assertThat(handover.steps())
+        assertThat(fixture.servers.server("db2").executed())
+                .isEqualTo(fixture.servers.server("db1").executed());
+        assertThat(fixture.timeline())
                 .anyMatch(step -> step.matches("db2:3306 is writable; writes were unavailable for \\d+ ms"))
                 .anyMatch(step -> step.startsWith("takeover finished, "));
     }
 
     @Test
     void theClusterDomainPointsToTheTarget() {
-        handover.to("db2");
-        assertThat(handover.log.state().registrations().hostAttributes().get(Registrations.NO_HOST))
+        fixture.switchTo("db2");
+        assertThat(fixture.log.state().registrations().hostAttributes().get(Registrations.NO_HOST))
                 .hasEntrySatisfying(
                         TakeoverFixture.CLUSTER_DOMAIN,
                         attribute -> assertThat(attribute.value()).isEqualTo("db2:3306"));
     }
 
     @Test
-    void itIsRecordedAsItsOwnKindBlocksNothingAfterwardsAndGivesNobodyADowntime() {
-        handover.to("db2");
-        RecoveryRecord record = handover.record();
+    void aTakeoverIsRecordedWithoutABlockPeriodOrADowntime() {
+        fixture.switchTo("db2");
+        RecoveryRecord record = fixture.record();
         assertThat(record.kind()).isEqualTo(RecoveryKind.TAKEOVER);
         assertThat(record.failure().commandHint()).isEqualTo("graceful-master-takeover");
         assertThat(record.activeUntil()).isEqualTo(record.ended().orElseThrow());
         assertThat(record.owesHooks()).isFalse();
-        assertThat(handover.log.state().recoveries().detections()).isEmpty();
-        assertThat(handover.log.state().notes().downtimes()).isEmpty();
-        assertThat(handover.log.state().keyValues().pairs()).containsEntry("mysql/master/orders", "db2:3306");
-        assertThat(handover.log.kinds())
+        assertThat(fixture.log.state().recoveries().detections()).isEmpty();
+        assertThat(fixture.log.state().notes().downtimes()).isEmpty();
+        assertThat(fixture.log.state().keyValues().pairs()).containsEntry("mysql/master/orders", "db2:3306");
+        assertThat(fixture.log.changeTypes())
                 .startsWith("PutTag", "DeleteTag", "RegisterRecovery", "RecordIntent")
                 .endsWith("MarkHooksPending", "ResolveRecovery", "CompleteHooks");
     }
 
     @Test
-    void hooksRunInTheirOrderAndNoFailureIsAnnounced() {
-        handover.to("db2");
-        assertThat(handover.points)
+    void hooksRunInOrderWithoutTheFailureDetectionHook() {
+        fixture.switchTo("db2");
+        assertThat(fixture.hookPointsRun)
                 .containsExactly(
                         HookPoint.PRE_GRACEFUL_TAKEOVER,
                         HookPoint.PRE_FAILOVER,
@@ -125,7 +125,7 @@ class TakeoverTest {
                         HookPoint.POST_PRIMARY_FAILOVER,
                         HookPoint.POST_FAILOVER,
                         HookPoint.POST_GRACEFUL_TAKEOVER);
-        assertThat(handover.told)
+        assertThat(fixture.hookContexts)
                 .hasEntrySatisfying(
                         HookPoint.PRE_GRACEFUL_TAKEOVER,
                         context -> assertThat(context.successor().map(s -> s.instance()))
@@ -134,85 +134,85 @@ class TakeoverTest {
 
     @ParameterizedTest
     @CsvSource({"PRE_GRACEFUL_TAKEOVER, false", "PRE_FAILOVER, true"})
-    void aVetoByAPreHookChangesNothing(HookPoint point, boolean isTold) {
-        handover.hook(point, "echo not tonight; exit 3");
-        RecoveryRecord.Result result = result(handover.to("db2"));
+    void aVetoByAPreHookChangesNothing(HookPoint point, boolean runsUnsuccessfulHook) {
+        fixture.setHook(point, "echo not tonight; exit 3");
+        RecoveryRecord.Result result = result(fixture.switchTo("db2"));
         assertThat(result.isSuccessful()).isFalse();
         assertThat(result.errors()).singleElement().asString().startsWith("vetoed by " + point.key());
         assertThat(result.participants()).isEmpty();
-        assertThat(handover.servers.server("db1").calls()).noneMatch(call -> call.startsWith("setReadOnly"));
-        assertThat(handover.sourceOf("db3")).contains(key("db1"));
-        assertThat(handover.points.contains(HookPoint.POST_UNSUCCESSFUL_FAILOVER))
-                .isEqualTo(isTold);
+        assertThat(fixture.servers.server("db1").calls()).noneMatch(call -> call.startsWith("setReadOnly"));
+        assertThat(fixture.sourceOf("db3")).contains(key("db1"));
+        assertThat(fixture.hookPointsRun.contains(HookPoint.POST_UNSUCCESSFUL_FAILOVER))
+                .isEqualTo(runsUnsuccessfulHook);
     }
 
     @Test
-    void obstaclesAreAnsweredAndNothingIsRegistered() {
-        handover.servers
+    void aRefusedTakeoverReturnsItsObstaclesAndRegistersNothing() {
+        fixture.servers
                 .server("db1")
-                .busyWith(List.of(new BusyClient(12, "app@web", BusyClient.Activity.TABLE_LOCKS, Duration.ZERO)));
-        assertThat(handover.to("db2"))
+                .setBusyClients(List.of(new BusyClient(12, "app@web", BusyClient.Activity.TABLE_LOCKS, Duration.ZERO)));
+        assertThat(fixture.switchTo("db2"))
                 .isInstanceOfSatisfying(
                         RecoveryOutcome.Refused.class,
                         refused -> assertThat(refused.obstacles())
                                 .singleElement()
                                 .satisfies(o -> assertThat(o.reason()).contains("holds table locks")));
-        assertThat(handover.log.kinds()).isEmpty();
+        assertThat(fixture.log.changeTypes()).isEmpty();
     }
 
     @Test
     void aDryRunShowsEachStatementAndChangesNothing() {
-        RecoveryOutcome report = handover.run(new TakeoverRequest(Optional.empty(), true, true), true);
-        assertThat(report).isInstanceOfSatisfying(RecoveryOutcome.Previewed.class, shown -> {
-            assertThat(shown.preview().operation())
+        RecoveryOutcome outcome = fixture.run(new TakeoverRequest(Optional.empty(), true, true), true);
+        assertThat(outcome).isInstanceOfSatisfying(RecoveryOutcome.Previewed.class, previewed -> {
+            assertThat(previewed.preview().operation())
                     .startsWith("db2:3306 takes over from db1:3306 (db2:3306 is the best replica by ");
-            assertThat(shown.preview().risks()).noneMatch(risk -> risk.contains("best replica"));
-            assertThat(shown.preview().lines())
+            assertThat(previewed.preview().risks()).noneMatch(risk -> risk.contains("best replica"));
+            assertThat(previewed.preview().lines())
                     .anySatisfy(line -> assertThat(line.statements()).contains("SET GLOBAL super_read_only = 1"));
-            assertThat(shown.preview().tree()).startsWith("db2:3306");
+            assertThat(previewed.preview().tree()).startsWith("db2:3306");
         });
-        assertThat(handover.log.kinds()).isEmpty();
-        assertThat(handover.servers.server("db3").calls()).doesNotContain("stop BOTH");
+        assertThat(fixture.log.changeTypes()).isEmpty();
+        assertThat(fixture.servers.server("db3").calls()).doesNotContain("stop BOTH");
     }
 
     // Failures and rollbacks.
 
     @Test
     void aTargetThatDoesNotCatchUpCausesAFullRollback() {
-        handover.servers
+        fixture.servers
                 .server("db1")
                 .before(
                         "setReadOnly",
-                        () -> handover.servers.server("db2").failOn("awaitExecuted", ProbeFailure.Kind.SERVER_ERROR));
-        RecoveryRecord.Result result = result(handover.to("db2"));
+                        () -> fixture.servers.server("db2").failOn("awaitExecuted", ProbeFailure.Kind.SERVER_ERROR));
+        RecoveryRecord.Result result = result(fixture.switchTo("db2"));
         assertThat(result.isSuccessful()).isFalse();
         assertThat(result.errors().get(0))
                 .startsWith("the takeover was rolled back: db2:3306: wait until it has executed")
                 .contains("db1:3306 is writable again after");
         assertRolledBack();
-        assertThat(handover.points).endsWith(HookPoint.POST_UNSUCCESSFUL_FAILOVER);
+        assertThat(fixture.hookPointsRun).endsWith(HookPoint.POST_UNSUCCESSFUL_FAILOVER);
     }
 
     @Test
     void aTargetWhoseWaitEndsWithoutTheTransactionsIsNotMadeWritable() {
-        handover.servers.server("db2").holdApplying();
-        handover.servers.server("db2").endWaitsEarly();
-        RecoveryRecord.Result result = result(handover.to("db2"));
+        fixture.servers.server("db2").pauseApplier();
+        fixture.servers.server("db2").endWaitsEarly();
+        RecoveryRecord.Result result = result(fixture.switchTo("db2"));
         assertThat(result.isSuccessful()).isFalse();
         assertThat(result.errors().get(0)).contains(":901-905");
-        assertThat(handover.servers.server("db1").isWritable()).isTrue();
-        assertThat(handover.servers.server("db2").isWritable()).isFalse();
+        assertThat(fixture.servers.server("db1").isWritable()).isTrue();
+        assertThat(fixture.servers.server("db2").isWritable()).isFalse();
     }
 
     @Test
     void aTargetThatHangsDuringTheWriteOutageCausesARollback() {
-        FakeServer target = handover.servers.server("db2");
+        FakeServer target = fixture.servers.server("db2");
         CompletableFuture<Void> released = new CompletableFuture<>();
         Runnable hangAfterCatchUp =
                 () -> target.before("awaitExecuted", () -> target.before("readStatus", released::join));
-        handover.servers.server("db1").before("setReadOnly", hangAfterCatchUp);
+        fixture.servers.server("db1").before("setReadOnly", hangAfterCatchUp);
         try {
-            assertThat(result(handover.to("db2")).successor()).isEmpty();
+            assertThat(result(fixture.switchTo("db2")).successor()).isEmpty();
         } finally {
             released.complete(null);
         }
@@ -221,84 +221,84 @@ class TakeoverTest {
 
     @Test
     void aTargetThatCannotBeMadeWritableCausesARollback() {
-        handover.servers.server("db2").failOn("setReadOnly", ProbeFailure.Kind.SERVER_ERROR);
-        assertThat(result(handover.to("db2")).isSuccessful()).isFalse();
+        fixture.servers.server("db2").failOn("setReadOnly", ProbeFailure.Kind.SERVER_ERROR);
+        assertThat(result(fixture.switchTo("db2")).isSuccessful()).isFalse();
         assertRolledBack();
     }
 
     @Test
     void aPrimaryThatCannotBeSetReadOnlyStaysWritable() {
-        handover.servers
+        fixture.servers
                 .server("db1")
                 .before(
                         "setReadOnly",
-                        () -> handover.servers.server("db1").failOn("readStatus", ProbeFailure.Kind.SERVER_ERROR));
-        assertThat(result(handover.to("db2")).isSuccessful()).isFalse();
-        assertThat(handover.servers.server("db1").isWritable()).isTrue();
-        assertThat(handover.servers.server("db2").isWritable()).isFalse();
+                        () -> fixture.servers.server("db1").failOn("readStatus", ProbeFailure.Kind.SERVER_ERROR));
+        assertThat(result(fixture.switchTo("db2")).isSuccessful()).isFalse();
+        assertThat(fixture.servers.server("db1").isWritable()).isTrue();
+        assertThat(fixture.servers.server("db2").isWritable()).isFalse();
     }
 
     @Test
     void aTargetThatMayBeWritableIsProbedBeforeAnythingIsUndone() {
-        handover.servers
+        fixture.servers
                 .server("db2")
                 .before(
                         "setReadOnly",
-                        () -> handover.servers.server("db2").failOn("setReadOnly", ProbeFailure.Kind.TIMEOUT));
-        RecoveryRecord.Result result = result(handover.to("db2"));
+                        () -> fixture.servers.server("db2").failOn("setReadOnly", ProbeFailure.Kind.TIMEOUT));
+        RecoveryRecord.Result result = result(fixture.switchTo("db2"));
         assertThat(result.isSuccessful()).isFalse();
         assertRolledBack();
     }
 
     @Test
     void writesAreNotStoppedIfASiblingCannotBeMoved() {
-        handover.servers
+        fixture.servers
                 .server("db4")
                 .before(
                         "changeSource",
-                        () -> handover.servers.server("db4").failOn("changeSource", ProbeFailure.Kind.SERVER_ERROR));
-        RecoveryRecord.Result result = result(handover.to("db2"));
+                        () -> fixture.servers.server("db4").failOn("changeSource", ProbeFailure.Kind.SERVER_ERROR));
+        RecoveryRecord.Result result = result(fixture.switchTo("db2"));
         assertThat(result.errors().get(0)).startsWith("not all replicas could be moved: db4:3306");
-        assertThat(handover.servers.server("db1").calls()).noneMatch(call -> call.startsWith("setReadOnly"));
-        assertThat(handover.sourceOf("db3")).contains(key("db1"));
+        assertThat(fixture.servers.server("db1").calls()).noneMatch(call -> call.startsWith("setReadOnly"));
+        assertThat(fixture.sourceOf("db3")).contains(key("db1"));
     }
 
     @Test
     void aFailureAfterThePromotionIsReportedAndNothingIsUndone() {
-        handover.servers.server("db1").failOn("changeSource", ProbeFailure.Kind.SERVER_ERROR);
-        RecoveryRecord.Result result = result(handover.to("db2"));
+        fixture.servers.server("db1").failOn("changeSource", ProbeFailure.Kind.SERVER_ERROR);
+        RecoveryRecord.Result result = result(fixture.switchTo("db2"));
         assertThat(result.isSuccessful()).isFalse();
         assertThat(result.successor()).contains(key("db2"));
         assertThat(result.errors()).singleElement().asString().startsWith("db1:3306: replicate from db2:3306, by GTID");
-        assertThat(handover.servers.writableAndUp()).isEqualTo(1);
+        assertThat(fixture.servers.countWritableReachableServers()).isEqualTo(1);
     }
 
     /** Another takeover or an operator can set the primary read-only while a slow hook runs. */
     @Test
-    void aPrimaryThatBecameReadOnlyMeanwhileEndsTheTakeover() {
-        handover.meanwhile.put(HookPoint.PRE_FAILOVER, () -> {
-            try (ServerGateway connection = handover.servers.forOperations(key("db1"))) {
+    void aTakeoverFailsIfThePrimaryBecomesReadOnlyDuringAHook() {
+        fixture.duringHook.put(HookPoint.PRE_FAILOVER, () -> {
+            try (ServerGateway connection = fixture.servers.forOperations(key("db1"))) {
                 connection.setReadOnly(true, false);
             } catch (ServerException e) {
                 throw new AssertionError(e);
             }
         });
-        RecoveryRecord.Result result = result(handover.to("db2"));
+        RecoveryRecord.Result result = result(fixture.switchTo("db2"));
         assertThat(result.isSuccessful()).isFalse();
         assertThat(result.errors()).anyMatch(error -> error.contains("db1:3306 became read-only meanwhile"));
-        assertThat(handover.servers.server("db2").isWritable()).isFalse();
-        assertThat(handover.sourceOf("db3")).contains(key("db1"));
+        assertThat(fixture.servers.server("db2").isWritable()).isFalse();
+        assertThat(fixture.sourceOf("db3")).contains(key("db1"));
     }
 
     private void assertRolledBack() {
-        assertThat(handover.servers.server("db1").isWritable()).isTrue();
-        assertThat(handover.servers.server("db2").isWritable()).isFalse();
+        assertThat(fixture.servers.server("db1").isWritable()).isTrue();
+        assertThat(fixture.servers.server("db2").isWritable()).isFalse();
         for (String replica : List.of("db2", "db3", "db4")) {
-            assertThat(handover.sourceOf(replica)).contains(key("db1"));
-            assertThat(handover.servers.server(replica).isReplicating()).isTrue();
+            assertThat(fixture.sourceOf(replica)).contains(key("db1"));
+            assertThat(fixture.servers.server(replica).isReplicating()).isTrue();
         }
-        assertThat(handover.record().isRunning()).isFalse();
-        assertThat(handover.record().isActiveAt(handover.record().ended().orElseThrow()))
+        assertThat(fixture.record().isRunning()).isFalse();
+        assertThat(fixture.record().isActiveAt(fixture.record().ended().orElseThrow()))
                 .isFalse();
     }
 
@@ -315,31 +315,31 @@ class TakeoverTest {
         "db1, start, db2",
     })
     void theNextLeaderRollsForwardOrBack(String server, String call, String primaryAtTheEnd) {
-        handover.servers.server(server).before(call, handover.log::loseQuorum);
-        RecoveryOutcome report = handover.to("db2");
-        assertThat(report).isNotInstanceOf(RecoveryOutcome.Previewed.class);
+        fixture.servers.server(server).before(call, fixture.log::loseQuorum);
+        RecoveryOutcome outcome = fixture.switchTo("db2");
+        assertThat(outcome).isNotInstanceOf(RecoveryOutcome.Previewed.class);
 
-        resume(handover, handover.topology);
-        assertThat(handover.servers.writableAndUp()).isEqualTo(1);
-        assertThat(handover.servers.server(primaryAtTheEnd).isWritable()).isTrue();
+        resume(fixture, fixture.topology);
+        assertThat(fixture.servers.countWritableReachableServers()).isEqualTo(1);
+        assertThat(fixture.servers.server(primaryAtTheEnd).isWritable()).isTrue();
         for (String other : List.of("db1", "db2", "db3", "db4")) {
             if (!other.equals(primaryAtTheEnd)) {
-                assertThat(handover.sourceOf(other)).as("source of " + other).contains(key(primaryAtTheEnd));
+                assertThat(fixture.sourceOf(other)).as("source of " + other).contains(key(primaryAtTheEnd));
             }
         }
-        assertThat(handover.log.state().recoveries().recoveries()).noneMatch(RecoveryRecord::isRunning);
+        assertThat(fixture.log.state().recoveries().recoveries()).noneMatch(RecoveryRecord::isRunning);
     }
 
     /** With the default settings, the older replica could not move back. */
     @Test
     void aResumedTakeoverUsesTheConfiguredOperationSettings() {
-        TakeoverFixture mixed = new TakeoverFixture(BLOCKING, """
+        TakeoverFixture mixedVersions = new TakeoverFixture(EXECUTOR, """
                 db1 primary gtid=1-9 version=8.4.0
                 + db2 gtid=1-9 version=8.4.0
                 + db3 gtid=1-9 version=8.0.31
                 """);
         OperationPolicy defaults = OperationPolicy.DEFAULTS;
-        mixed.operations = new OperationPolicy(
+        mixedVersions.operations = new OperationPolicy(
                 new ReplicationCompatibility(false, Duration.ofSeconds(20), true),
                 defaults.thresholds(),
                 defaults.maxConcurrency(),
@@ -351,90 +351,90 @@ class TakeoverTest {
                 defaults.pseudoGtidSettings(),
                 defaults.ranking(),
                 defaults.movesEvents());
-        mixed.servers.server("db1").before("setReadOnly", mixed.log::loseQuorum);
-        mixed.to("db2");
-        assertThat(mixed.sourceOf("db3")).contains(key("db2"));
+        mixedVersions.servers.server("db1").before("setReadOnly", mixedVersions.log::loseQuorum);
+        mixedVersions.switchTo("db2");
+        assertThat(mixedVersions.sourceOf("db3")).contains(key("db2"));
 
-        resume(mixed, mixed.topology);
-        assertThat(mixed.sourceOf("db3")).contains(key("db1"));
+        resume(mixedVersions, mixedVersions.topology);
+        assertThat(mixedVersions.sourceOf("db3")).contains(key("db1"));
     }
 
     @Test
     void aNodeThatStopsLeavesTheTakeoverToTheNextLeader() {
-        handover.servers.server("db2").before("stop", handover.runner()::stop);
-        assertThat(handover.to("db2")).isInstanceOf(RecoveryOutcome.Interrupted.class);
-        assertThat(handover.record().isRunning()).isTrue();
-        assertThat(handover.servers.writableAndUp()).isEqualTo(1);
+        fixture.servers.server("db2").before("stop", fixture.runner()::stop);
+        assertThat(fixture.switchTo("db2")).isInstanceOf(RecoveryOutcome.Interrupted.class);
+        assertThat(fixture.record().isRunning()).isTrue();
+        assertThat(fixture.servers.countWritableReachableServers()).isEqualTo(1);
     }
 
     @Test
     void aTakeoverIsCompletedAfterAnInternalError() {
         AtomicBoolean mustFail = new AtomicBoolean();
-        handover.tasks = new ThreadTasks(
+        fixture.tasks = new ThreadTasks(
                 task -> {
                     if (mustFail.getAndSet(false)) {
                         throw new IllegalStateException("a bug");
                     }
-                    BLOCKING.execute(task);
+                    EXECUTOR.execute(task);
                 },
                 InstantSource.system());
-        handover.servers.server("db2").before("setReadOnly", () -> mustFail.set(true));
-        assertThat(TakeoverFixture.result(handover.to("db2")).successor()).contains(key("db2"));
-        assertThat(handover.sourceOf("db1")).contains(key("db2"));
+        fixture.servers.server("db2").before("setReadOnly", () -> mustFail.set(true));
+        assertThat(TakeoverFixture.result(fixture.switchTo("db2")).successor()).contains(key("db2"));
+        assertThat(fixture.sourceOf("db1")).contains(key("db2"));
     }
 
     /** The lease returns after it has kept the failover from setting the running primary read-only. */
     @Test
     void aForcedFailoverDoesNotSkipReadOnlyWhileTheLeaseIsInDoubt() {
-        handover.meanwhile.put(HookPoint.PRE_FAILOVER, () -> handover.log.elect(7));
-        handover.servers.server("db1").before("readLogEnd", handover.log::confirm);
-        assertThat(handover.force("force-master-failover", Optional.empty(), false))
+        fixture.duringHook.put(HookPoint.PRE_FAILOVER, () -> fixture.log.elect(7));
+        fixture.servers.server("db1").before("readLogEnd", fixture.log::confirmLeadership);
+        assertThat(fixture.force("force-master-failover", Optional.empty(), false))
                 .isInstanceOf(RecoveryOutcome.Interrupted.class);
-        assertThat(handover.servers.server("db2").isWritable()).isFalse();
-        assertThat(handover.record().isRunning()).isTrue();
+        assertThat(fixture.servers.server("db2").isWritable()).isFalse();
+        assertThat(fixture.record().isRunning()).isTrue();
     }
 
     @Test
     void anExceptionDuringShutdownLeavesTheTakeoverToTheNextLeader() {
         AtomicBoolean isShutDown = new AtomicBoolean();
-        handover.tasks = new ThreadTasks(
+        fixture.tasks = new ThreadTasks(
                 task -> {
                     if (isShutDown.get()) {
                         throw new RejectedExecutionException("the node is stopping");
                     }
-                    BLOCKING.execute(task);
+                    EXECUTOR.execute(task);
                 },
                 InstantSource.system());
-        handover.servers.server("db2").before("setReadOnly", () -> {
-            handover.runner().stop();
+        fixture.servers.server("db2").before("setReadOnly", () -> {
+            fixture.runner().stop();
             isShutDown.set(true);
         });
-        assertThat(handover.to("db2")).isInstanceOf(RecoveryOutcome.Interrupted.class);
-        assertThat(handover.record().isRunning()).isTrue();
+        assertThat(fixture.switchTo("db2")).isInstanceOf(RecoveryOutcome.Interrupted.class);
+        assertThat(fixture.record().isRunning()).isTrue();
     }
 
-    private static TakeoverFixture pair(String primary, String target) {
-        return fixture("db1 primary gtid=1-9 " + primary + "\n+ db2 gtid=1-9 " + target + "\n");
+    private static TakeoverFixture twoServers(String primary, String target) {
+        return newFixture("db1 primary gtid=1-9 " + primary + "\n+ db2 gtid=1-9 " + target + "\n");
     }
 
     @Test
     void aRollbackEnablesTheEventsAgain() {
-        TakeoverFixture pair = pair("runs-event=job", "has-event=job");
-        pair.servers.server("db2").failOn("setReadOnly", ProbeFailure.Kind.SERVER_ERROR);
-        assertThat(result(pair.to("db2")).successor()).isEmpty();
-        assertThat(pair.servers.server("db1").calls())
+        TakeoverFixture twoServers = twoServers("runs-event=job", "has-event=job");
+        twoServers.servers.server("db2").failOn("setReadOnly", ProbeFailure.Kind.SERVER_ERROR);
+        assertThat(result(twoServers.switchTo("db2")).successor()).isEmpty();
+        assertThat(twoServers.servers.server("db1").calls())
                 .containsSubsequence("disableEvents [app.job]", "enableEvents [app.job]");
-        assertThat(pair.servers.server("db2").calls()).doesNotContain("enableEvents [app.job]");
+        assertThat(twoServers.servers.server("db2").calls()).doesNotContain("enableEvents [app.job]");
     }
 
     @ParameterizedTest
     @CsvSource({"db1, setReadOnly, db1", "db2, reset, db2"})
     void theNextLeaderEnablesHandedOverEventsOnThePrimary(String server, String call, String primary) {
-        TakeoverFixture pair = pair("handed-over-event=job has-event=retired", "has-event=job");
-        pair.servers.server(server).before(call, pair.log::loseQuorum);
-        pair.to("db2");
-        resume(pair, pair.topology);
-        assertThat(pair.servers.server(primary).calls()).contains("enableEvents [app.job]");
+        TakeoverFixture twoServers = twoServers("handed-over-event=job has-event=retired", "has-event=job");
+        twoServers.servers.server(server).before(call, twoServers.log::loseQuorum);
+        twoServers.switchTo("db2");
+        resume(twoServers, twoServers.topology);
+        assertThat(twoServers.servers.server(primary).calls()).contains("enableEvents [app.job]");
     }
 
     @ParameterizedTest
@@ -444,18 +444,18 @@ class TakeoverTest {
         "semi-sync-active clients=1, read-only",
         "semi-sync-active clients=1, semi-sync-plugins semi-sync-timeout=3600s"
     })
-    void whatCannotMoveIsRefusedBeforeTheFirstChange(String primary, String target) {
-        TakeoverFixture pair = pair(primary, target);
-        assertThat(pair.to("db2"))
+    void aTakeoverIsRefusedIfEventsOrSemiSyncCannotMoveToTheTarget(String primary, String target) {
+        TakeoverFixture twoServers = twoServers(primary, target);
+        assertThat(twoServers.switchTo("db2"))
                 .isInstanceOfSatisfying(
                         RecoveryOutcome.Refused.class,
                         refused -> assertThat(refused.obstacles()).hasSize(1));
-        assertThat(pair.log.kinds()).isEmpty();
+        assertThat(twoServers.log.changeTypes()).isEmpty();
     }
 
     @Test
     void aFailoverMovesEventsAndStricterSemiSyncSettings() {
-        TakeoverFixture cluster = pair(
+        TakeoverFixture cluster = twoServers(
                 "runs-event=job semi-sync-active clients=2 semi-sync-timeout=3600s",
                 "has-event=job semi-sync-replica\n+ db3 gtid=1-9 semi-sync-replica");
         cluster.force("force-master-takeover", Optional.of("db2"), false);
@@ -466,44 +466,44 @@ class TakeoverTest {
     }
 
     /** Resumes the takeover on a new leader that knows this topology of the old primary's cluster. */
-    private static void resume(TakeoverFixture handover, Topology known) {
-        handover.log.lead(9);
-        List<RecoveryRecord> broken =
-                handover.log.state().recoveries().running().stream().toList();
-        assertThat(broken).hasSize(1);
-        assertThat(handover.runner().start(RecoveryRequest.resuming("uid-2", broken.get(0), known)))
+    private static void resume(TakeoverFixture fixture, Topology knownTopology) {
+        fixture.log.becomeLeader(9);
+        List<RecoveryRecord> interrupted =
+                fixture.log.state().recoveries().running().stream().toList();
+        assertThat(interrupted).hasSize(1);
+        assertThat(fixture.runner().start(RecoveryRequest.resuming("uid-2", interrupted.get(0), knownTopology)))
                 .succeedsWithin(Duration.ofSeconds(60))
                 .isInstanceOf(RecoveryOutcome.Completed.class);
     }
 
     /** After the reset, the target is the primary of a separate cluster. */
     @ParameterizedTest
-    @ValueSource(strings = {DRAWING, "db1 primary gtid=1-905\n+ db2 gtid=1-900\n"})
-    void theNextLeaderFindsATargetWhoseReplicationWasReset(String drawing) {
-        TakeoverFixture two = fixture(drawing);
-        two.servers.server("db2").before("reset", two.log::loseLeadership);
-        two.to("db2");
-        assertThat(two.sourceOf("db2")).isEmpty();
-        resume(two, Topologies.parse("db1 primary gtid=1-905"));
-        assertThat(two.servers.writableAndUp()).isEqualTo(1);
-        assertThat(two.sourceOf("db1")).contains(key("db2"));
-        assertThat(two.servers.server("db1").isReplicating()).isTrue();
+    @ValueSource(strings = {TOPOLOGY, "db1 primary gtid=1-905\n+ db2 gtid=1-900\n"})
+    void theNextLeaderFindsATargetWhoseReplicationWasReset(String topologyText) {
+        TakeoverFixture resetTarget = newFixture(topologyText);
+        resetTarget.servers.server("db2").before("reset", resetTarget.log::loseLeadership);
+        resetTarget.switchTo("db2");
+        assertThat(resetTarget.sourceOf("db2")).isEmpty();
+        resume(resetTarget, Topologies.parse("db1 primary gtid=1-905"));
+        assertThat(resetTarget.servers.countWritableReachableServers()).isEqualTo(1);
+        assertThat(resetTarget.sourceOf("db1")).contains(key("db2"));
+        assertThat(resetTarget.servers.server("db1").isReplicating()).isTrue();
     }
 
     @Test
     void theNextLeaderRetriesMakingThePrimaryWritable() {
-        handover.servers.server("db2").before("awaitExecuted", handover.log::loseLeadership);
-        handover.to("db2");
-        FakeServer primary = handover.servers.server("db1");
+        fixture.servers.server("db2").before("awaitExecuted", fixture.log::loseLeadership);
+        fixture.switchTo("db2");
+        FakeServer primary = fixture.servers.server("db1");
         setReadOnly(primary);
         primary.failOn("setReadOnly", ProbeFailure.Kind.REFUSED);
-        primary.before("setReadOnly", () -> primary.before("setReadOnly", () -> primary.mend("setReadOnly")));
-        resume(handover, handover.topology);
+        primary.before("setReadOnly", () -> primary.before("setReadOnly", () -> primary.stopFailing("setReadOnly")));
+        resume(fixture, fixture.topology);
         assertThat(primary.isWritable()).isTrue();
     }
 
     private void setReadOnly(FakeServer server) {
-        try (ServerGateway connection = handover.servers.forOperations(key("db1"))) {
+        try (ServerGateway connection = fixture.servers.forOperations(key("db1"))) {
             connection.setReadOnly(true, false);
         } catch (ServerException e) {
             throw new AssertionError(e);
@@ -514,101 +514,101 @@ class TakeoverTest {
     /** If a lease only lapses for a moment, there is no new leader to attach the old primary. */
     @Test
     void aNodeWhoseLeaseReturnsFinishesTheTakeover() {
-        handover.tasks = new ThreadTasks(BLOCKING, InstantSource.system());
-        handover.servers.server("db2").before("stop", () -> {
-            handover.log.loseLeadership();
-            CompletableFuture.delayedExecutor(700, TimeUnit.MILLISECONDS).execute(() -> handover.log.lead(7));
+        fixture.tasks = new ThreadTasks(EXECUTOR, InstantSource.system());
+        fixture.servers.server("db2").before("stop", () -> {
+            fixture.log.loseLeadership();
+            CompletableFuture.delayedExecutor(700, TimeUnit.MILLISECONDS).execute(() -> fixture.log.becomeLeader(7));
         });
-        handover.to("db2");
-        assertThat(handover.record().isRunning()).isFalse();
-        assertThat(handover.record().successor()).contains(key("db2"));
-        assertThat(handover.sourceOf("db1")).as("%s", handover.steps()).contains(key("db2"));
-        assertThat(handover.servers.server("db1").isReplicating()).isTrue();
+        fixture.switchTo("db2");
+        assertThat(fixture.record().isRunning()).isFalse();
+        assertThat(fixture.record().successor()).contains(key("db2"));
+        assertThat(fixture.sourceOf("db1")).as("%s", fixture.timeline()).contains(key("db2"));
+        assertThat(fixture.servers.server("db1").isReplicating()).isTrue();
     }
 
     @Test
     void aFormerLeaderMakesNoSecondServerWritable() {
-        handover.servers.server("db1").before("setReadOnly", () -> {
-            handover.log.loseLeadership();
-            try (ServerGateway connection = handover.servers.forOperations(key("db2"))) {
+        fixture.servers.server("db1").before("setReadOnly", () -> {
+            fixture.log.loseLeadership();
+            try (ServerGateway connection = fixture.servers.forOperations(key("db2"))) {
                 connection.setReadOnly(false, false);
             } catch (ServerException e) {
                 throw new AssertionError(e);
             }
         });
-        handover.to("db2");
-        assertThat(handover.servers.writableAndUp()).isEqualTo(1);
-        assertThat(handover.servers.server("db2").isWritable()).isTrue();
+        fixture.switchTo("db2");
+        assertThat(fixture.servers.countWritableReachableServers()).isEqualTo(1);
+        assertThat(fixture.servers.server("db2").isWritable()).isTrue();
     }
 
     @Test
-    void nothingElseBeginsWhileItRunsHoweverShortTheBlockPeriodIs() {
-        handover.rules = RecoveryPolicy.DEFAULT.with(
+    void aRunningTakeoverBlocksOtherRecoveriesEvenIfTheBlockPeriodIsZero() {
+        fixture.recoveryPolicy = RecoveryPolicy.DEFAULT.with(
                 new RecoveryPolicy.Scope(ClusterFilter.NONE, ClusterFilter.NONE, Duration.ZERO, Duration.ZERO, false));
         List<Boolean> blocks = new ArrayList<>();
-        handover.meanwhile.put(
+        fixture.duringHook.put(
                 HookPoint.PRE_FAILOVER,
-                () -> blocks.add(handover.record().mayBlockAt(Instant.now().plusSeconds(60))));
-        handover.to("db2");
+                () -> blocks.add(fixture.record().mayBlockAt(Instant.now().plusSeconds(60))));
+        fixture.switchTo("db2");
         assertThat(blocks).containsExactly(true);
-        assertThat(handover.record().mayBlockAt(Instant.now())).isFalse();
+        assertThat(fixture.record().mayBlockAt(Instant.now())).isFalse();
     }
 
     @Test
     void aFormerLeaderStillMakesThePrimaryWritableAgain() {
-        handover.servers.server("db1").before("setReadOnly", handover.log::loseLeadership);
-        assertThat(handover.to("db2")).isInstanceOf(RecoveryOutcome.Interrupted.class);
-        assertThat(handover.servers.server("db1").isWritable()).isTrue();
-        assertThat(handover.servers.server("db2").isWritable()).isFalse();
-        assertThat(handover.record().isRunning()).isTrue();
+        fixture.servers.server("db1").before("setReadOnly", fixture.log::loseLeadership);
+        assertThat(fixture.switchTo("db2")).isInstanceOf(RecoveryOutcome.Interrupted.class);
+        assertThat(fixture.servers.server("db1").isWritable()).isTrue();
+        assertThat(fixture.servers.server("db2").isWritable()).isFalse();
+        assertThat(fixture.record().isRunning()).isTrue();
     }
 
     // Forced failovers.
 
     @Test
     void aForcedTakeoverSetsAReachablePrimaryReadOnly() {
-        RecoveryRecord.Result result = result(handover.force("force-master-takeover", Optional.of("db4"), false));
+        RecoveryRecord.Result result = result(fixture.force("force-master-takeover", Optional.of("db4"), false));
         assertThat(result.successor()).contains(key("db4"));
-        assertThat(handover.servers.writableAndUp()).isEqualTo(1);
-        assertThat(handover.servers.server("db4").isWritable()).isTrue();
-        assertThat(handover.record().failure().commandHint()).isEqualTo("force-master-takeover");
-        assertThat(handover.record().kind()).isEqualTo(RecoveryKind.PRIMARY);
+        assertThat(fixture.servers.countWritableReachableServers()).isEqualTo(1);
+        assertThat(fixture.servers.server("db4").isWritable()).isTrue();
+        assertThat(fixture.record().failure().commandHint()).isEqualTo("force-master-takeover");
+        assertThat(fixture.record().kind()).isEqualTo(RecoveryKind.PRIMARY);
     }
 
     /** The group would elect a new primary, which would accept writes at the same time as the promoted replica. */
     @Test
-    void aPrimaryIsNotReplacedByForceWhileItsGroupLives() {
-        TakeoverFixture group = new TakeoverFixture(BLOCKING, "db1 group=g\n+ db2 group=g\n+ db3\n");
-        assertThat(group.force("force-master-failover", Optional.empty(), false))
+    void aForcedFailoverIsRefusedIfThePrimaryIsInALiveReplicationGroup() {
+        TakeoverFixture replicationGroup = new TakeoverFixture(EXECUTOR, "db1 group=g\n+ db2 group=g\n+ db3\n");
+        assertThat(replicationGroup.force("force-master-failover", Optional.empty(), false))
                 .isInstanceOfSatisfying(
                         RecoveryOutcome.Refused.class,
                         refused -> assertThat(refused.obstacles().get(0).reason())
                                 .isEqualTo("db1:3306 is in a replication group with db2:3306, which elects its own"
                                         + " primary"));
-        assertThat(group.servers.server("db1").isWritable()).isTrue();
+        assertThat(replicationGroup.servers.server("db1").isWritable()).isTrue();
     }
 
     @Test
     void aFailedForcedFailoverReportsThatThePrimaryStaysReadOnly() {
         for (String replica : List.of("db2", "db3", "db4")) {
-            handover.servers.server(replica).failOn("stop", ProbeFailure.Kind.SERVER_ERROR);
+            fixture.servers.server(replica).failOn("stop", ProbeFailure.Kind.SERVER_ERROR);
         }
-        RecoveryRecord.Result result = result(handover.force("force-master-failover", Optional.empty(), false));
+        RecoveryRecord.Result result = result(fixture.force("force-master-failover", Optional.empty(), false));
         assertThat(result.successor()).isEmpty();
-        assertThat(handover.servers.server("db1").isWritable()).isFalse();
+        assertThat(fixture.servers.server("db1").isWritable()).isFalse();
         assertThat(result.errors()).last().asString().contains("db1:3306 was set read-only and stays read-only");
     }
 
     @Test
-    void withoutANameTheRulesChooseAmongAll() {
-        RecoveryRecord.Result result = result(handover.force("force-master-failover", Optional.empty(), false));
+    void aForcedFailoverChoosesASuccessorIfNoneIsDesignated() {
+        RecoveryRecord.Result result = result(fixture.force("force-master-failover", Optional.empty(), false));
         assertThat(result.successor()).isPresent();
-        assertThat(handover.servers.writableAndUp()).isEqualTo(1);
+        assertThat(fixture.servers.countWritableReachableServers()).isEqualTo(1);
     }
 
     @Test
     void theDesignatedServerMustBeADirectReplica() {
-        assertThat(handover.force("force-master-takeover", Optional.of("db9"), false))
+        assertThat(fixture.force("force-master-takeover", Optional.of("db9"), false))
                 .isInstanceOfSatisfying(
                         RecoveryOutcome.Refused.class,
                         refused -> assertThat(refused.obstacles().get(0).reason())
@@ -617,30 +617,30 @@ class TakeoverTest {
 
     @Test
     void aPlanIdRunsOnlyAnUnchangedPlan() {
-        RecoveryOutcome shown = handover.force("force-master-takeover", Optional.of("db4"), true);
-        String planId = ((RecoveryOutcome.Previewed) shown).preview().planId();
-        assertThat(handover.force("force-master-takeover", Optional.of("db3"), false, Optional.of(planId)))
+        RecoveryOutcome previewed = fixture.force("force-master-takeover", Optional.of("db4"), true);
+        String planId = ((RecoveryOutcome.Previewed) previewed).preview().planId();
+        assertThat(fixture.force("force-master-takeover", Optional.of("db3"), false, Optional.of(planId)))
                 .isInstanceOfSatisfying(
                         RecoveryOutcome.Refused.class,
                         refused ->
                                 assertThat(refused.obstacles().get(0).code()).isEqualTo(RefusalCode.TOPOLOGY_CHANGED));
-        assertThat(handover.log.kinds()).isEmpty();
-        assertThat(result(handover.force("force-master-takeover", Optional.of("db4"), false, Optional.of(planId)))
+        assertThat(fixture.log.changeTypes()).isEmpty();
+        assertThat(result(fixture.force("force-master-takeover", Optional.of("db4"), false, Optional.of(planId)))
                         .successor())
                 .contains(key("db4"));
     }
 
     @Test
     void theFailoverOfAHealthyClusterCanBePreviewed() {
-        assertThat(handover.force("recover", Optional.empty(), true))
-                .isInstanceOfSatisfying(RecoveryOutcome.Previewed.class, shown -> {
-                    assertThat(shown.preview().operation())
+        assertThat(fixture.force("recover", Optional.empty(), true))
+                .isInstanceOfSatisfying(RecoveryOutcome.Previewed.class, previewed -> {
+                    assertThat(previewed.preview().operation())
                             .startsWith("recover of db1:3306 would promote db")
                             .contains(" is chosen: ");
-                    assertThat(shown.preview().risks()).noneMatch(risk -> risk.contains(" is chosen: "));
-                    assertThat(shown.preview().lines())
+                    assertThat(previewed.preview().risks()).noneMatch(risk -> risk.contains(" is chosen: "));
+                    assertThat(previewed.preview().lines())
                             .anySatisfy(line -> assertThat(line.description()).isEqualTo("make it writable"));
                 });
-        assertThat(handover.log.kinds()).isEmpty();
+        assertThat(fixture.log.changeTypes()).isEmpty();
     }
 }

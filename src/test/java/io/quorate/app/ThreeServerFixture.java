@@ -1,0 +1,142 @@
+package io.quorate.app;
+
+import static io.quorate.app.FailoverFixture.waiting;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.sandbox.LosslessSemiSync;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.TopologyBuilder;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+
+/** An idle primary with two replicas, and helpers for failovers, takeovers and rejoins. The fields name each server's initial role. */
+final class ThreeServerFixture implements AutoCloseable {
+
+    private static final Map<String, ?> SETTINGS =
+            Map.of("InstancePollSeconds", 1, "ReplicationCredentialsQuery", "SELECT 'repl', 'repl'");
+
+    final FailoverFixture fixture;
+    final SandboxServer originalPrimary;
+    final SandboxServer replica1;
+    final SandboxServer replica2;
+    final NumberedRows rows;
+
+    private ThreeServerFixture(FailoverFixture fixture) {
+        this.fixture = fixture;
+        this.originalPrimary = fixture.primary();
+        this.replica1 = fixture.server("replica1");
+        this.replica2 = fixture.server("replica2");
+        this.rows = NumberedRows.create(fixture);
+    }
+
+    static ThreeServerFixture of(ServerDistribution distribution) {
+        return of(distribution, builder -> builder);
+    }
+
+    static ThreeServerFixture of(ServerDistribution distribution, UnaryOperator<TopologyBuilder> customizer) {
+        return new ThreeServerFixture(FailoverFixture.start(
+                distribution, builder -> customizer.apply(builder).replicas(2), SETTINGS));
+    }
+
+    /** With lossless semi-sync, and these further options on every server. */
+    static ThreeServerFixture withLosslessSemiSync(ServerDistribution distribution, String... options) {
+        ThreeServerFixture servers = of(
+                distribution,
+                builder -> builder.with(LosslessSemiSync.options(distribution)).with(options));
+        LosslessSemiSync.setSourceEnabled(servers.originalPrimary, true);
+        servers.rows.write(servers.originalPrimary, 1);
+        servers.rows.awaitOn(servers.replica1, servers.replica2);
+        servers.fixture.awaitProbeRounds(2);
+        return servers;
+    }
+
+    /** Kills the primary and returns the recovery that follows, whatever its result. */
+    RecoveryRecord killAndAwaitRecovery(SandboxServer primary) {
+        int previousCount = fixture.recoveries().size();
+        if (previousCount > 0) {
+            fixture.operator().read("ack-all-recoveries?comment=seen");
+        }
+        primary.kill();
+        return awaitRecoveryAfter(previousCount);
+    }
+
+    RecoveryRecord awaitRecoveryAfter(int previousCount) {
+        return fixture.awaitRecovery(previousCount + 1);
+    }
+
+    /** Kills the primary, and returns its successor after checking that the recovery succeeded with all rows. */
+    SandboxServer failOver(SandboxServer primary) {
+        SandboxServer promoted =
+                fixture.assertThatRecovery(killAndAwaitRecovery(primary)).promoted();
+        rows.assertOn(promoted);
+        return promoted;
+    }
+
+    JsonNode requestTakeover(SandboxServer primary, SandboxServer target) {
+        return fixture.operator().read("graceful-master-takeover-auto/" + path(primary) + "/" + path(target));
+    }
+
+    void takeOver(SandboxServer primary, SandboxServer target) {
+        assertCode(requestTakeover(primary, target), "OK");
+        assertThat(fixture.writableServers()).containsExactly(target);
+    }
+
+    /** Starts a server that is down, and asks for its rejoin once the node sees it. */
+    JsonNode startAndRejoin(SandboxServer server) {
+        server.start();
+        waiting(server + " is reachable again")
+                .until(() -> fixture.member(server).isLastCheckValid());
+        fixture.awaitProbeRounds(2);
+        return fixture.operator().read("rejoin/" + path(server));
+    }
+
+    SandboxServer otherReplica(SandboxServer replica) {
+        return replica == replica1 ? replica2 : replica1;
+    }
+
+    JsonNode readiness(SandboxServer primary) {
+        return fixture.operator()
+                .read("v2/clusters/" + primary.key() + "/readiness")
+                .path("summary");
+    }
+
+    /** Waits until the replica has all transactions of the source in its relay log. */
+    static void awaitReceived(SandboxServer replica, SandboxServer source) {
+        waiting(replica + " has received everything")
+                .until(() -> ServerInspector.of(replica)
+                        .receivedGtids()
+                        .contains(ServerInspector.of(source).executedGtids()));
+    }
+
+    /** Deletes every binary log that holds a transaction. A log is kept for as long as a replica reads it. */
+    static void purgeBinaryLogs(SandboxServer server) {
+        server.execute("FLUSH LOCAL BINARY LOGS");
+        String current = server.queryColumn("SHOW MASTER STATUS", "File").orElseThrow();
+        waiting("the binary logs of " + server + " are purged").until(() -> {
+            server.execute("PURGE BINARY LOGS TO '" + current + "'");
+            return server.queryOne("SHOW BINARY LOGS").orElseThrow().equals(current);
+        });
+    }
+
+    static void assertCode(JsonNode response, String code) {
+        assertThat(response.path("Code").asText())
+                .as("%s", response.path("Message"))
+                .isEqualTo(code);
+    }
+
+    static boolean isSuccessful(RecoveryRecord recovery) {
+        return recovery.result().orElseThrow().isSuccessful();
+    }
+
+    static String path(SandboxServer server) {
+        return server.key().host() + "/" + server.port();
+    }
+
+    @Override
+    public void close() {
+        fixture.close();
+    }
+}

@@ -1,0 +1,57 @@
+package io.quorate.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.log.shared.SharedLogs;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.ServerSpec;
+import io.quorate.sandbox.TestServers;
+import java.io.IOException;
+import java.util.Map;
+
+/** Node processes that start from the sample configuration for a shared backend. */
+public final class SharedBackendNodes {
+
+    private SharedBackendNodes() {}
+
+    /** Configures nodes for a new schema, which they have to create. */
+    public static NodeGroup configure(SandboxServer backend, Network network, NodeOptions options) throws IOException {
+        String schema = SharedLogs.newSchemaName();
+        SharedLogs.grant(backend::execute, schema);
+        Map<String, String> settings = SampleSettings.withoutListeners("quorate-shared.conf.json");
+        settings.put("MySQLOrchestratorPort", Integer.toString(backend.port()));
+        settings.put("MySQLOrchestratorDatabase", NodeConfigFile.jsonString(schema));
+        settings.put("MySQLOrchestratorPassword", NodeConfigFile.jsonString(SharedLogs.PASSWORD));
+        settings.put("MySQLTopologyPassword", NodeConfigFile.jsonString("quorate"));
+        settings.putAll(options.settings());
+        NodeGroup group = NodeGroup.of(network, options);
+        for (ClusterNode node : group.nodes()) {
+            new NodeConfigFile(node.file().path(), settings)
+                    .set(
+                            "ListenAddress",
+                            NodeConfigFile.jsonString(node.httpAddress().getHostString() + ":"
+                                    + node.httpAddress().getPort()));
+        }
+        return group;
+    }
+
+    public static SandboxServer startDurableBackend() {
+        return TestServers.sandbox(ServerDistribution.MYSQL_8_0)
+                .start(ServerSpec.of(ServerDistribution.MYSQL_8_0)
+                        .with("innodb-flush-log-at-trx-commit=1", "sync-binlog=1", "innodb-flush-method=fsync"));
+    }
+
+    /** Starts the nodes that do not run, and waits until all reach the leader. */
+    public static void start(NodeGroup group) {
+        group.nodes().stream().filter(node -> !node.isRunning()).forEach(ClusterNode::start);
+        group.await(
+                "all nodes reach the leader",
+                () -> group.nodes().stream().allMatch(node -> {
+                    assertThat(node.isRunning()).as(node::logOutput).isTrue();
+                    return node.get("/api/routed-leader-check")
+                            .filter(PlainHttp.Response::isOk)
+                            .isPresent();
+                }));
+    }
+}

@@ -1,0 +1,212 @@
+package io.quorate.dashboard.web;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.Behaviors;
+import com.typesafe.config.ConfigFactory;
+import io.quorate.analysis.AnalysisSettings;
+import io.quorate.http.Authentication;
+import io.quorate.http.HttpSettings;
+import io.quorate.http.server.HttpServer;
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.ClusterFilter;
+import io.quorate.model.FailureSummary;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Observation;
+import io.quorate.model.RecoveryKind;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.publishing.HostNames;
+import io.quorate.readiness.ConfiguredFilters;
+import io.quorate.readiness.LiveReadiness;
+import io.quorate.readmodel.ClusterNaming;
+import io.quorate.readmodel.FakeLog;
+import io.quorate.readmodel.LiveReadModel;
+import io.quorate.readmodel.NodeFacts;
+import io.quorate.readmodel.ProbeSamples;
+import io.quorate.readmodel.SampleServers;
+import io.quorate.recovery.plan.RecoveryPolicy;
+import io.quorate.recovery.plan.readiness.ReadinessEvaluator;
+import io.quorate.service.port.DiscoveryCommands;
+import io.quorate.service.port.Ports;
+import io.quorate.service.port.ReadinessQueries;
+import io.quorate.service.port.RecoveryCommands;
+import io.quorate.statemachine.Change;
+import io.quorate.statemachine.RecoveryChange;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** A node with a real HTTP server and a fixed clock. The test publishes its servers. */
+final class WebUiNode implements AutoCloseable {
+
+    static final Instant NOW = SampleServers.NOW;
+    static final String RECOVERY_UID = "3f1c-recovery";
+
+    final FakeLog log = new FakeLog();
+    private final ActorSystem<Void> system = ActorSystem.create(
+            Behaviors.empty(),
+            "page-test",
+            ConfigFactory.parseString("akka.loglevel = WARNING").withFallback(ConfigFactory.load()));
+    final LiveReadModel readModel = new LiveReadModel(
+            log,
+            ClusterNaming.NONE,
+            () -> new NodeFacts("node1", "ab".repeat(32), "0.1", "quorate.db", NOW.minusSeconds(60), Optional.empty()),
+            new ProbeSamples(Duration.ofMinutes(2)),
+            InstantSource.fixed(NOW));
+    private final Ports ports = new Ports(
+            readModel,
+            log,
+            new StubDiscovery(),
+            new StubRecovery(readiness()),
+            new StubHostNames(),
+            InstantSource.fixed(NOW));
+    private Authentication authentication = Authentication.NONE;
+    private HttpServer server = start(0);
+
+    private HttpServer start(int port) {
+        return await(HttpServer.start(system, HttpSettings.onLoopback(port).with(authentication), ports));
+    }
+
+    String address() {
+        return "http://127.0.0.1:" + server.address().getPort() + "/";
+    }
+
+    /** {@link #startServerAgain} reopens the same port. */
+    void stopServer() {
+        await(server.stop(Duration.ofMillis(100)));
+    }
+
+    void startServerAgain() {
+        server = start(server.address().getPort());
+    }
+
+    void makeReadOnly() {
+        stopServer();
+        authentication = new Authentication(Authentication.Method.NONE, true, "", "", "", List.of(), List.of());
+        startServerAgain();
+    }
+
+    void apply(Change change) {
+        await(log.propose(change));
+    }
+
+    /** Registers the recovery of {@code db1:3306}, primary of the cluster {@code shop}. */
+    void beginRecovery(String evidence) {
+        FailureSummary failure = new FailureSummary(
+                SampleServers.key("db1"),
+                "DeadMaster",
+                "The primary is unreachable; all its replicas lost it",
+                List.of(evidence),
+                "db1:3306",
+                "shop",
+                "",
+                true,
+                false,
+                List.of(SampleServers.key("db2"), SampleServers.key("db3")),
+                "");
+        apply(new RecoveryChange.RegisterRecovery(
+                RECOVERY_UID, RecoveryKind.PRIMARY, failure, "node1", 1, 0, false, NOW, Duration.ofHours(1)));
+    }
+
+    void recordStep(int millis, String message) {
+        apply(new RecoveryChange.RecordSteps(
+                RECOVERY_UID, List.of(new RecoveryChange.RecordSteps.Step(NOW.plusMillis(millis), message))));
+    }
+
+    void endRecovery(int millis, String successor, String lost) {
+        RecoveryRecord.Result result = new RecoveryRecord.Result(
+                true,
+                Optional.of(SampleServers.key(successor)),
+                "",
+                "MasterRecoveryGTID",
+                BinlogCoordinates.NONE,
+                List.of(SampleServers.key(successor)),
+                List.of(SampleServers.key(lost)),
+                List.of());
+        apply(new RecoveryChange.ResolveRecovery(RECOVERY_UID, result, NOW.plusMillis(millis)));
+    }
+
+    private static <T> T await(CompletionStage<T> stage) {
+        try {
+            return stage.toCompletableFuture().get(60, TimeUnit.SECONDS);
+        } catch (InterruptedException | ExecutionException | TimeoutException e) {
+            throw new AssertionError("the node's operation failed or did not finish within 60 s", e);
+        }
+    }
+
+    @Override
+    public void close() {
+        stopServer();
+        system.terminate();
+        await(system.getWhenTerminated());
+    }
+
+    private static <T> CompletionStage<T> unsupported() {
+        return CompletableFuture.failedFuture(new IllegalStateException("this stub does not support the operation"));
+    }
+
+    private static final class StubDiscovery implements DiscoveryCommands {
+        @Override
+        public CompletionStage<Observation> probe(InstanceKey key) {
+            return unsupported();
+        }
+
+        @Override
+        public boolean isIgnored(InstanceKey key) {
+            return false;
+        }
+    }
+
+    /** Only the cluster {@code shop} is recovered. */
+    private ReadinessQueries readiness() {
+        ClusterFilter shop = ClusterFilter.of(List.of("alias=shop"));
+        RecoveryPolicy policy = RecoveryPolicy.DEFAULT.with(RecoveryPolicy.Scope.DEFAULT.withPrimaries(shop));
+        return new LiveReadiness(
+                readModel,
+                cluster -> new ReadinessEvaluator.Rules(policy, AnalysisSettings.DEFAULT),
+                () -> ConfiguredFilters.NONE,
+                InstantSource.fixed(NOW));
+    }
+
+    private record StubRecovery(ReadinessQueries readinessQueries) implements RecoveryCommands {
+        @Override
+        public CompletionStage<Recovered> recover(
+                InstanceKey failed, Optional<InstanceKey> candidate, boolean skipHooks) {
+            return unsupported();
+        }
+    }
+
+    private static final class StubHostNames implements HostNames {
+        @Override
+        public CompletionStage<List<InetAddress>> addresses(String host) {
+            return unsupported();
+        }
+
+        @Override
+        public CompletionStage<String> resolve(String host) {
+            return CompletableFuture.completedFuture(host);
+        }
+
+        @Override
+        public CompletionStage<Void> connect(InstanceKey key) {
+            return unsupported();
+        }
+
+        @Override
+        public SortedMap<String, String> cache() {
+            return new TreeMap<>();
+        }
+
+        @Override
+        public void clear() {}
+    }
+}

@@ -1,0 +1,227 @@
+package io.quorate.raft.actor;
+
+import akka.actor.CoordinatedShutdown;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.MemberStatus;
+import akka.cluster.typed.Cluster;
+import com.typesafe.config.ConfigFactory;
+import io.quorate.raft.actor.transport.ArteryTransport;
+import io.quorate.raft.core.RaftSettings;
+import io.quorate.sandbox.FreePort;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/** Several nodes in this process, each with its own actor system, TCP port and SQLite journal. */
+final class InProcessNodes implements AutoCloseable {
+
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    /** Shorter timeouts than in production, to keep the tests fast. */
+    static final RaftSettings FAST = RaftSettings.of(Duration.ofMillis(500));
+
+    record Running(ActorSystem<Void> system, RaftNode<List<String>> node) {}
+
+    private final Path folder;
+    private final List<String> addresses = new ArrayList<>();
+    private final Map<String, Running> running = new LinkedHashMap<>();
+    final LinkFaults faults = new LinkFaults();
+
+    InProcessNodes(Path folder, int count) {
+        this.folder = folder;
+        for (int i = 0; i < count; i++) {
+            addresses.add("127.0.0.1:" + FreePort.take());
+        }
+    }
+
+    List<String> addresses() {
+        return addresses;
+    }
+
+    RaftNodeSettings settings(String address) {
+        int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
+        return RaftNodeSettings.at("127.0.0.1", port, addresses).withRaft(FAST);
+    }
+
+    Path database(String address) {
+        return folder.resolve(address.replace(':', '_') + ".db");
+    }
+
+    RaftNode<List<String>> start(String address) {
+        return start(address, UnaryOperator.identity());
+    }
+
+    RaftNode<List<String>> start(String address, UnaryOperator<RaftNodeSettings> change) {
+        RaftNodeSettings settings = change.apply(settings(address));
+        RaftNode<List<String>> node = new RaftNode<>(
+                settings, new WordListStateMachine(), context -> faults.wrap(settings.address(), artery(context)));
+        var config = ConfigFactory.parseMap(Map.of(
+                        "quorate.journal.store.sqlite.file",
+                        database(address).toString(),
+                        "quorate.snapshot-store.store.sqlite.file",
+                        database(address).toString(),
+                        "akka.loglevel",
+                        "WARNING",
+                        "akka.coordinated-shutdown.run-by-actor-system-terminate",
+                        "off"))
+                .withFallback(AkkaSettings.of(settings))
+                .withFallback(ConfigFactory.load());
+        ActorSystem<Void> system = ActorSystem.create(
+                Behaviors.setup(context -> {
+                    context.spawn(node.behavior(), RaftNode.NAME);
+                    return Behaviors.empty();
+                }),
+                AkkaSettings.SYSTEM,
+                config);
+        running.put(address, new Running(system, node));
+        return node;
+    }
+
+    private static ArteryTransport artery(ActorContext<?> context) {
+        return ArteryTransport.start(context);
+    }
+
+    /** Waits until every node can vote: before that, there may be no majority without the first leader. */
+    void startAll() {
+        addresses.forEach(this::start);
+        waitUntil(
+                "every node knows all incarnations",
+                () -> all().stream()
+                        .allMatch(node -> node.raft()
+                                .flatMap(raft -> raft.configuration())
+                                .filter(known -> known.members().stream()
+                                        .allMatch(member -> member.incarnation().isPresent()))
+                                .isPresent()));
+    }
+
+    RaftNode<List<String>> node(String address) {
+        return Objects.requireNonNull(running.get(address)).node();
+    }
+
+    RaftNode<List<String>> node(int number) {
+        return node(addresses.get(number));
+    }
+
+    List<RaftNode<List<String>>> all() {
+        return running.values().stream().map(Running::node).toList();
+    }
+
+    /** The number of members that are up in the given node's view of the Akka cluster. */
+    long clusterSize(String address) {
+        return Cluster.get(Objects.requireNonNull(running.get(address)).system())
+                .state()
+                .members()
+                .filter(member -> member.status().equals(MemberStatus.up()))
+                .size();
+    }
+
+    void stop(String address) {
+        Running stopped = Objects.requireNonNull(running.remove(address));
+        stopped.system().terminate();
+        get(stopped.system().getWhenTerminated());
+    }
+
+    /** Stops the node as SIGTERM does, so that it also leaves the Akka cluster. */
+    void shutDownGracefully(String address) {
+        Running ended = Objects.requireNonNull(running.remove(address));
+        get(CoordinatedShutdown.get(ended.system()).runAll(CoordinatedShutdown.unknownReason()));
+    }
+
+    /** Waits for a leader that holds a lease. */
+    RaftNode<List<String>> leader() {
+        List<RaftNode<List<String>>> leaders = new ArrayList<>();
+        waitUntil("a leader", () -> {
+            all().stream().filter(RaftNode::leadsNow).findFirst().ifPresent(leaders::add);
+            return !leaders.isEmpty();
+        });
+        return leaders.get(0);
+    }
+
+    /** Repeats the transfer until the node leads, because a transfer can time out on a busy machine. */
+    void transferLeadershipTo(RaftNode<List<String>> next) {
+        waitUntil("the target node is the leader", () -> {
+            if (!next.leadsNow()) {
+                var unused = leader().transfer(Optional.of(next.settings().node()));
+            }
+            return next.leadsNow();
+        });
+    }
+
+    RaftNode<List<String>> follower() {
+        RaftNode<List<String>> leader = leader();
+        waitUntil(
+                "all nodes agree on the leader",
+                () -> all().stream()
+                        .allMatch(n -> n.leaderInfo()
+                                .leader()
+                                .equals(leader.leaderInfo().leader())));
+        return all().stream().filter(node -> node != leader).findFirst().orElseThrow();
+    }
+
+    /** Retries until the proposal is accepted, because leadership can move at any time on a busy machine. */
+    static String propose(RaftNode<List<String>> node, String word) {
+        return retryWhileNotProposed(() -> proposeOnce(node, word));
+    }
+
+    /** Throws if the node refuses the proposal. */
+    static String proposeOnce(RaftNode<List<String>> node, String word) {
+        return WordListStateMachine.text(get(node.propose(WordListStateMachine.bytes(word), Optional.empty())));
+    }
+
+    static <T> T retryWhileNotProposed(Supplier<T> request) {
+        List<T> answers = new ArrayList<>();
+        waitUntil("the request is accepted", () -> {
+            try {
+                answers.add(request.get());
+                return true;
+            } catch (NotProposed notYet) {
+                return false;
+            }
+        });
+        return answers.get(0);
+    }
+
+    static <T> T get(CompletionStage<T> stage) {
+        try {
+            return stage.toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        } catch (InterruptedException | TimeoutException e) {
+            throw new AssertionError("no answer: " + e, e);
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof RuntimeException known) {
+                throw known;
+            }
+            throw new AssertionError(e.getCause());
+        }
+    }
+
+    static void waitUntil(String what, BooleanSupplier condition) {
+        long end = System.nanoTime() + TIMEOUT.toNanos();
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() - end > 0) {
+                throw new AssertionError("waited " + TIMEOUT + " without success for: " + what);
+            }
+            LockSupport.parkNanos(5_000_000);
+        }
+    }
+
+    @Override
+    public void close() {
+        running.values().forEach(runningNode -> runningNode.system().terminate());
+        running.values().forEach(runningNode -> get(runningNode.system().getWhenTerminated()));
+    }
+}

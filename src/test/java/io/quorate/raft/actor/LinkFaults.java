@@ -1,0 +1,64 @@
+package io.quorate.raft.actor;
+
+import io.quorate.raft.actor.transport.Payload;
+import io.quorate.raft.actor.transport.RaftTransport;
+import io.quorate.raft.actor.transport.WireMessage;
+import io.quorate.raft.core.message.AppendRequest;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/** Cuts links between nodes, one direction at a time, in front of the real transport. */
+final class LinkFaults {
+
+    private record Link(String from, String to) {}
+
+    private final Set<Link> cut = ConcurrentHashMap.newKeySet();
+    private final Set<String> isolated = ConcurrentHashMap.newKeySet();
+
+    private final AtomicBoolean isolatesFirstLeader = new AtomicBoolean();
+
+    void cut(String from, String to) {
+        cut.add(new Link(from, to));
+    }
+
+    void isolate(String address) {
+        isolated.add(address);
+    }
+
+    /** Isolates the first leader before it has replicated any entry. */
+    void isolateFirstLeader() {
+        isolatesFirstLeader.set(true);
+    }
+
+    Set<String> isolated() {
+        return isolated;
+    }
+
+    void heal() {
+        cut.clear();
+        isolated.clear();
+    }
+
+    RaftTransport wrap(String self, RaftTransport real) {
+        return new RaftTransport() {
+            @Override
+            public void send(String address, WireMessage message) {
+                if (message.payload() instanceof Payload.Protocol protocol
+                        && protocol.message() instanceof AppendRequest
+                        && isolatesFirstLeader.compareAndSet(true, false)) {
+                    isolate(self);
+                }
+                if (!cut.contains(new Link(self, address)) && !isolated.contains(self) && !isolated.contains(address)) {
+                    real.send(address, message);
+                }
+            }
+
+            @Override
+            public void receive(Consumer<WireMessage> sink) {
+                real.receive(sink);
+            }
+        };
+    }
+}

@@ -1,0 +1,131 @@
+package io.quorate.raft.actor.transport;
+
+import akka.actor.Address;
+import akka.actor.ExtendedActorSystem;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.Cluster;
+import akka.remote.RemoteActorRefProvider;
+import com.typesafe.config.ConfigFactory;
+import io.quorate.raft.actor.AkkaSettings;
+import io.quorate.raft.actor.RaftNode;
+import io.quorate.raft.actor.RaftNodeSettings;
+import io.quorate.raft.core.log.Bytes;
+import io.quorate.raft.core.log.RequestId;
+import io.quorate.raft.core.membership.Incarnation;
+import io.quorate.raft.core.membership.NodeId;
+import io.quorate.sandbox.FreePort;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
+import scala.Option;
+
+/** The transport of a node, without Raft. Other nodes reach it through its {@link FaultyTcpProxy}. */
+final class TransportEndpoint implements AutoCloseable {
+
+    private static final AtomicLong SEQUENCE = new AtomicLong();
+
+    final FaultyTcpProxy faultyTcpProxy;
+    final ArteryTransport transport;
+    private final ActorSystem<Void> system;
+    private final Set<Long> received = ConcurrentHashMap.newKeySet();
+
+    /** @param hasLinkRepair false for a node of a release without {@link LinkRepair} */
+    TransportEndpoint(boolean hasLinkRepair, UnaryOperator<RaftNodeSettings> change) throws IOException {
+        int port = FreePort.take();
+        faultyTcpProxy = new FaultyTcpProxy(port);
+        RaftNodeSettings settings =
+                change.apply(RaftNodeSettings.at("127.0.0.1", port, List.of()).withAkkaCluster());
+        CompletableFuture<ArteryTransport> started = new CompletableFuture<>();
+        Behavior<Void> raft = Behaviors.setup(context -> {
+            ArteryTransport artery = ArteryTransport.start(context);
+            if (!hasLinkRepair) {
+                context.stop(context.getChild(ArteryTransport.REPAIR_NAME).orElseThrow());
+            }
+            started.complete(artery);
+            return Behaviors.empty();
+        });
+        system = ActorSystem.create(
+                Behaviors.setup(context -> {
+                    context.spawn(raft, RaftNode.NAME);
+                    return Behaviors.empty();
+                }),
+                AkkaSettings.SYSTEM,
+                ConfigFactory.parseMap(Map.of(
+                                "akka.remote.artery.canonical.port",
+                                faultyTcpProxy.port(),
+                                "akka.remote.artery.advanced.handshake-timeout",
+                                hasLinkRepair ? "5 s" : "20 s",
+                                "akka.loglevel",
+                                "WARNING",
+                                "akka.coordinated-shutdown.run-by-actor-system-terminate",
+                                "off"))
+                        .withFallback(AkkaSettings.of(settings))
+                        .withFallback(ConfigFactory.load()));
+        transport = started.join();
+        transport.receive(message -> received.add(message.header().sequence()));
+    }
+
+    String address() {
+        return "127.0.0.1:" + faultyTcpProxy.port();
+    }
+
+    Cluster cluster() {
+        return Cluster.get(system.classicSystem());
+    }
+
+    /** Returns the message's number. */
+    long send(TransportEndpoint to, int bytes) {
+        long number = SEQUENCE.incrementAndGet();
+        transport.send(
+                to.address(),
+                new WireMessage(
+                        new WireMessage.Header(
+                                Optional.empty(),
+                                new NodeId(address()),
+                                new Incarnation(UUID.randomUUID()),
+                                address(),
+                                Optional.empty(),
+                                1,
+                                number,
+                                0),
+                        new Payload.Forward(new RequestId("request"), Bytes.owning(new byte[bytes]))));
+        return number;
+    }
+
+    boolean hasReceived(long number) {
+        return received.contains(number);
+    }
+
+    boolean hasReceivedAfter(long number) {
+        return received.stream().anyMatch(other -> other > number);
+    }
+
+    /** Does what Artery does when its control stream fails, or, if harmless, what Akka Cluster does to a removed member. */
+    void quarantine(TransportEndpoint peer, boolean harmless) {
+        Address address = peer.cluster().selfAddress();
+        var provider = (RemoteActorRefProvider) ((ExtendedActorSystem) system.classicSystem()).provider();
+        var artery = (akka.remote.artery.ArteryTransport) provider.transport();
+        long uid = artery.association(address)
+                .associationState()
+                .uniqueRemoteAddress()
+                .get()
+                .uid();
+        artery.quarantine(address, Option.apply(uid), "by the test", harmless);
+    }
+
+    @Override
+    public void close() throws IOException {
+        system.terminate();
+        faultyTcpProxy.close();
+        system.getWhenTerminated().toCompletableFuture().join();
+    }
+}

@@ -1,0 +1,268 @@
+package io.quorate.raft.sim;
+
+import io.quorate.raft.core.Input;
+import io.quorate.raft.core.log.RequestId;
+import io.quorate.raft.core.membership.NodeId;
+import io.quorate.raft.linearizability.Operation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Injects faults and ends them. */
+final class FaultInjector {
+
+    private static final List<Fault> INJECTABLE = List.of(
+            Fault.SLOW_LINK,
+            Fault.PARTITION,
+            Fault.PARTITION,
+            Fault.ONE_WAY,
+            Fault.CRASH,
+            Fault.CRASH,
+            Fault.CRASH_ALL,
+            Fault.SLOW_DISK,
+            Fault.FAILING_DISK,
+            Fault.PAUSE,
+            Fault.WALL_CLOCK,
+            Fault.SLOW_APPLIER,
+            Fault.WIPE,
+            Fault.TRANSFER,
+            Fault.ABSTAIN,
+            Fault.HINTS);
+
+    private static final class ActiveFault {
+        private final Runnable undo;
+        private boolean isEnded;
+
+        ActiveFault(Runnable undo) {
+            this.undo = undo;
+        }
+
+        void end() {
+            if (!isEnded) {
+                isEnded = true;
+                undo.run();
+            }
+        }
+    }
+
+    private final World world;
+    private final Operator operator;
+    private final SeededRandom random;
+    private final Partitions partitions;
+    private final DiskRollbacks diskRollbacks;
+    private final List<Fault> enabled;
+    private final List<ActiveFault> activeFaults = new ArrayList<>();
+    private final long meanFaultInterval;
+    private long bursts;
+
+    FaultInjector(World world, Operator operator) {
+        this.world = world;
+        this.operator = operator;
+        this.random = new SeededRandom(world.plan().seed(), "faults");
+        this.partitions = new Partitions(world, random);
+        this.diskRollbacks = new DiskRollbacks(world, operator, this::endActiveFaults);
+        this.enabled = INJECTABLE.stream().filter(world.plan()::has).toList();
+        this.meanFaultInterval = random.between(150, 1_500) * Schedule.MILLI;
+    }
+
+    void begin() {
+        if (world.plan().has(Fault.ROLLBACK)) {
+            diskRollbacks.scheduleNextCopy();
+            rollBackLater();
+        }
+        scheduleNextFault();
+    }
+
+    long rollbacks() {
+        return diskRollbacks.rollbackCount();
+    }
+
+    private void scheduleNextFault() {
+        world.schedule().after(random.exponential(meanFaultInterval), "chaos", "injects a fault", () -> {
+            if (!world.isHealed() && !enabled.isEmpty()) {
+                do {
+                    inject(random.pick(enabled));
+                } while (random.chance(0.2));
+                scheduleNextFault();
+            }
+        });
+    }
+
+    /** Prefers leaders, because faults matter most there. */
+    private SimulatedMachine victim() {
+        List<SimulatedMachine> leaders = world.machines().stream()
+                .filter(machine ->
+                        machine.process().filter(RaftProcess::isLeader).isPresent())
+                .toList();
+        return !leaders.isEmpty() && random.chance(0.4)
+                ? random.pick(leaders)
+                : random.pick(List.copyOf(world.machines()));
+    }
+
+    private void inject(Fault fault) {
+        if (world.areFaultsSuspended()) {
+            return;
+        }
+        SimulatedMachine machine = victim();
+        world.trace()
+                .add("                " + fault + " is injected, on " + machine.id() + " if it affects a single node");
+        switch (fault) {
+            case PARTITION -> {
+                undoAfter(random.between(200, 6_000), partitions.split());
+                sendCommandBurst();
+            }
+            case ONE_WAY -> {
+                undoAfter(random.between(200, 4_000), partitions.oneWay(machine.id()));
+                sendCommandBurst();
+            }
+            case SLOW_LINK -> slowLink(machine.id());
+            case CRASH -> crash(machine, random.between(0, 4_000));
+            case CRASH_ALL -> world.machines().forEach(each -> crash(each, random.between(0, 1_000)));
+            case SLOW_DISK -> {
+                machine.setMeanSyncTime(random.between(20, 1_500) * Schedule.MILLI);
+                undoAfter(
+                        random.between(500, 5_000),
+                        () -> machine.setMeanSyncTime(world.plan().syncMillis() * Schedule.MILLI));
+            }
+            case FAILING_DISK -> machine.failNextSync();
+            case PAUSE -> pause(machine);
+            case WALL_CLOCK -> machine.clock().jump(random.between(-7_200_000, 7_200_000));
+            case SLOW_APPLIER -> {
+                machine.setMeanApplyTime(random.between(10, 800) * Schedule.MILLI);
+                undoAfter(random.between(500, 4_000), () -> machine.setMeanApplyTime(0));
+            }
+            case WIPE -> wipe(machine);
+            case TRANSFER -> transfer(machine);
+            case ABSTAIN ->
+                machine.deliver(
+                        "abstains",
+                        running -> running.step(new Input.Abstain(
+                                Duration.ofMillis(random.between(100, 3_000)).toNanos())));
+            case HINTS -> sendUnreachableHint(machine);
+            default -> throw new IllegalArgumentException(fault + " cannot be injected at random");
+        }
+    }
+
+    private void undoAfter(long millis, Runnable undo) {
+        ActiveFault fault = new ActiveFault(undo);
+        activeFaults.add(fault);
+        world.schedule().after(millis * Schedule.MILLI, "chaos", "ends", () -> {
+            fault.end();
+            activeFaults.remove(fault);
+        });
+    }
+
+    /** Sends extra commands to every node in the leader role, so that logs diverge by more than one entry. */
+    private void sendCommandBurst() {
+        for (SimulatedMachine machine : world.machines()) {
+            boolean leads = machine.process().filter(RaftProcess::isLeader).isPresent();
+            for (int i = leads ? random.below(8) : 0; i > 0; i--) {
+                Optional<String> number = Optional.of("noise-" + ++bursts);
+                RegisterCommand command = new RegisterCommand(Operation.Kind.WRITE, "noise", number, Optional.empty());
+                Request request = new Request(command, number.map(RequestId::new), answer -> {});
+                machine.deliver("burst", request, running -> running.request(request));
+            }
+        }
+    }
+
+    private void slowLink(NodeId node) {
+        List<Link> slow = new ArrayList<>();
+        for (SimulatedMachine other : world.machines()) {
+            if (random.chance(0.5)) {
+                slow.add(world.network().link(node, other.id()));
+                slow.add(world.network().link(other.id(), node));
+            }
+        }
+        slow.forEach(Link::beginSlowdown);
+        undoAfter(random.between(500, 5_000), () -> slow.forEach(Link::endSlowdown));
+    }
+
+    private void crash(SimulatedMachine machine, long forMillis) {
+        if (machine.isUp()) {
+            machine.crash();
+            undoAfter(forMillis, machine::startIfDown);
+        }
+    }
+
+    private void pause(SimulatedMachine machine) {
+        if (machine.isRunning()) {
+            machine.pause();
+            undoAfter(random.chance(0.2) ? random.between(1_000, 10_000) : random.between(100, 2_500), () -> {
+                if (machine.isPaused()) {
+                    machine.resume();
+                }
+            });
+        }
+    }
+
+    private void wipe(SimulatedMachine machine) {
+        if (operator.canTolerateDiskLoss()) {
+            machine.wipe();
+            undoAfter(random.between(0, 2_000), machine::startIfDown);
+        }
+    }
+
+    /** A minority lags first, so that the victim's vote can elect a leader without the latest entries. */
+    private void rollBackLater() {
+        world.schedule().after(random.exponential(Schedule.SECOND), "chaos", "prepares a rollback", () -> {
+            if (world.isHealed()) {
+                return;
+            }
+            long lagMillis = random.between(200, 900);
+            List<SimulatedMachine> lagging = new ArrayList<>(world.machines());
+            random.shuffle(lagging);
+            lagging.subList(world.areFaultsSuspended() ? 0 : (world.plan().voters() - 1) / 2, lagging.size())
+                    .clear();
+            lagging.forEach(machine -> undoAfter(lagMillis + 1, partitions.isolate(machine.id())));
+            world.schedule().after(lagMillis * Schedule.MILLI, "chaos", "rolls back", () -> {
+                diskRollbacks.restore(victim(), lagging);
+                rollBackLater();
+            });
+        });
+    }
+
+    private void transfer(SimulatedMachine to) {
+        Optional<NodeId> target = random.chance(0.5) ? Optional.of(to.id()) : Optional.empty();
+        world.machines().stream()
+                .filter(SimulatedMachine::isRunning)
+                .filter(machine ->
+                        machine.process().filter(RaftProcess::isLeader).isPresent())
+                .findFirst()
+                .ifPresent(leader -> {
+                    leader.deliver("transfers leadership", target, running -> running.transfer(target));
+                    if (world.plan().has(Fault.PARTITION) && random.chance(0.5)) {
+                        isolateSoon(leader.id());
+                    }
+                });
+    }
+
+    /** Isolates the old leader before it hears from its successor. */
+    private void isolateSoon(NodeId node) {
+        world.schedule().after(random.between(5, 30) * Schedule.MILLI, "chaos", "isolates", node, () -> {
+            if (!world.isHealed() && !world.areFaultsSuspended()) {
+                undoAfter(random.between(200, 3_000), partitions.isolate(node));
+            }
+        });
+    }
+
+    private void sendUnreachableHint(SimulatedMachine reportedMachine) {
+        SimulatedMachine receiver = random.pick(List.copyOf(world.machines()));
+        if (receiver != reportedMachine) {
+            receiver.deliver(
+                    "hint", reportedMachine.id(), running -> running.step(new Input.Unreachable(reportedMachine.id())));
+        }
+    }
+
+    /** Ends all faults permanently. */
+    void end() {
+        endActiveFaults();
+        world.heal();
+    }
+
+    private void endActiveFaults() {
+        List.copyOf(activeFaults).forEach(ActiveFault::end);
+        activeFaults.clear();
+        world.machines().forEach(SimulatedMachine::repair);
+    }
+}

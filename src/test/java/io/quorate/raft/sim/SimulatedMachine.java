@@ -1,0 +1,310 @@
+package io.quorate.raft.sim;
+
+import io.quorate.raft.core.log.DurableState;
+import io.quorate.raft.core.log.Write;
+import io.quorate.raft.core.membership.Configuration;
+import io.quorate.raft.core.membership.Incarnation;
+import io.quorate.raft.core.membership.NodeId;
+import io.quorate.raft.core.message.Message;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A simulated machine with a disk, a clock and at most one process. The disk outlives the process. */
+final class SimulatedMachine {
+
+    private record QueuedEvent(String eventName, Object detail, Consumer<RaftProcess> action) {}
+
+    /** A copy of everything on the disk. */
+    record DiskCopy(Incarnation incarnation, DurableState durable, NavigableMap<Long, StoredSnapshot> snapshots) {}
+
+    /** What a disk held when it was wiped, rolled back or given a new incarnation. */
+    private record FormerDisk(Incarnation incarnation, DurableState durable) {}
+
+    private final World world;
+    private final NodeId id;
+    private final Clock clock;
+    private final SeededRandom random;
+    private final List<FormerDisk> formerDisks = new ArrayList<>();
+    private Incarnation incarnation;
+    private SimulatedDisk disk = new SimulatedDisk();
+    private NavigableMap<Long, StoredSnapshot> snapshots = new TreeMap<>();
+    private Optional<Configuration> bootstrapConfiguration = Optional.empty();
+    private @Nullable RaftProcess raftProcess;
+    private boolean paused;
+    private List<QueuedEvent> backlog = new ArrayList<>();
+    private long meanSyncTime;
+    private long meanApplyTime;
+    private boolean nextSyncFails;
+    private long incarnationChanges;
+
+    SimulatedMachine(World world, NodeId id) {
+        this.world = world;
+        this.id = id;
+        this.random = new SeededRandom(world.plan().seed(), "machine " + id);
+        SeededRandom clocks = new SeededRandom(world.plan().seed(), "clock of " + id);
+        boolean drifts = world.plan().has(Fault.CLOCK_RATE);
+        boolean skewed = world.plan().has(Fault.WALL_CLOCK);
+        this.clock = new Clock(
+                world.schedule(),
+                drifts ? clocks.nextDouble(0.99, 1.01) : 1,
+                skewed ? clocks.between(-36_000_000, 36_000_000) : 0);
+        this.incarnation = newIncarnation();
+        this.meanSyncTime = world.plan().syncMillis() * Schedule.MILLI;
+    }
+
+    private Incarnation newIncarnation() {
+        return new Incarnation(new UUID(random.nextLong(), random.nextLong()));
+    }
+
+    NodeId id() {
+        return id;
+    }
+
+    Incarnation incarnation() {
+        return incarnation;
+    }
+
+    Clock clock() {
+        return clock;
+    }
+
+    SimulatedDisk disk() {
+        return disk;
+    }
+
+    /** Empty while no process runs. */
+    Optional<RaftProcess> process() {
+        return Optional.ofNullable(raftProcess);
+    }
+
+    boolean isUp() {
+        return raftProcess != null;
+    }
+
+    /** Whether the process is up and not paused. */
+    boolean isRunning() {
+        return raftProcess != null && !paused;
+    }
+
+    /** The current and former disk states of the given incarnation. */
+    Stream<DurableState> durable(Incarnation wantedIncarnation) {
+        return Stream.concat(Stream.of(new FormerDisk(incarnation, disk.durable())), formerDisks.stream())
+                .filter(each -> each.incarnation().equals(wantedIncarnation))
+                .map(FormerDisk::durable);
+    }
+
+    /** Lets the node bootstrap the cluster whenever its log is empty. */
+    void allowBootstrap(Configuration configuration) {
+        bootstrapConfiguration = Optional.of(configuration);
+        deliver("may bootstrap", running -> running.bootstrap(configuration));
+    }
+
+    void start() {
+        clock.boot(random.between(1, 1_000_000_000_000L));
+        DurableState recoveredState = world.tampering().recovered(disk.durable());
+        RaftProcess started = new RaftProcess(world, this, recoveredState, random.nextLong());
+        raftProcess = started;
+        started.scheduleNextTick();
+        if (world.plan().has(Fault.ROLLBACK)) {
+            started.rejoin();
+        }
+        bootstrapConfiguration.ifPresent(started::bootstrap);
+    }
+
+    /** Kills the process. The disk keeps a random prefix of the pending batches. */
+    void crash() {
+        if (raftProcess != null) {
+            raftProcess = null;
+            DurableState before = disk.durable();
+            disk.crash(random.below(3));
+            world.rules().onSync(this, before, disk.durable());
+        }
+        paused = false;
+        backlog = new ArrayList<>();
+    }
+
+    /** Replaces the disk with an empty one, under a new incarnation. */
+    void wipe() {
+        crash();
+        formerDisks.add(new FormerDisk(incarnation, disk.durable()));
+        incarnation = newIncarnation();
+        disk = new SimulatedDisk();
+        snapshots = new TreeMap<>();
+        bootstrapConfiguration = Optional.empty();
+    }
+
+    DiskCopy copy() {
+        return new DiskCopy(incarnation, disk.durable(), new TreeMap<>(snapshots));
+    }
+
+    /** Restores the copy. Nothing on the disk tells the next process about the rollback. */
+    void rollBack(DiskCopy copy) {
+        crash();
+        formerDisks.add(new FormerDisk(incarnation, disk.durable()));
+        disk = new SimulatedDisk(copy.durable());
+        snapshots = new TreeMap<>(copy.snapshots());
+    }
+
+    /** The running process gives up an incarnation that a leader reported as rolled back. */
+    void takeNewIncarnation() {
+        SimulationFailure.check(
+                formerDisks.stream().anyMatch(former -> former.incarnation().equals(incarnation)),
+                "only a rolled-back node is readmitted",
+                () -> id + " is told to take a new incarnation, but was not rolled back");
+        formerDisks.add(new FormerDisk(incarnation, disk.durable()));
+        incarnation = newIncarnation();
+        incarnationChanges++;
+    }
+
+    long incarnationChanges() {
+        return incarnationChanges;
+    }
+
+    void pause() {
+        paused = raftProcess != null;
+    }
+
+    boolean isPaused() {
+        return paused;
+    }
+
+    /** Delivers all events queued during the pause, before any later event. */
+    void resume() {
+        paused = false;
+        List<QueuedEvent> queued = backlog;
+        backlog = new ArrayList<>();
+        for (QueuedEvent event : queued) {
+            world.trace().add("                after the pause: " + id + " " + event.eventName());
+            deliver(event.eventName(), event.detail(), event.action());
+            world.rules().afterEvent();
+        }
+    }
+
+    void deliver(String eventName, Consumer<RaftProcess> action) {
+        deliver(eventName, Schedule.NO_DETAIL, action);
+    }
+
+    void deliverLater(long delay, String eventName, Consumer<RaftProcess> action) {
+        deliverLater(delay, eventName, Schedule.NO_DETAIL, action);
+    }
+
+    /** Runs the action on the process now, or when a paused process resumes. Drops it if the process is down. */
+    void deliver(String eventName, Object detail, Consumer<RaftProcess> action) {
+        if (paused) {
+            backlog.add(new QueuedEvent(eventName, detail, action));
+        } else if (raftProcess != null) {
+            action.accept(raftProcess);
+        }
+    }
+
+    /** Delivers the action after a delay, unless the process has crashed by then. */
+    void deliverLater(long delay, String eventName, Object detail, Consumer<RaftProcess> action) {
+        RaftProcess recipient = raftProcess;
+        if (recipient != null) {
+            world.schedule().after(delay, id.text(), eventName, detail, () -> {
+                if (raftProcess == recipient) {
+                    deliver(eventName, detail, action);
+                }
+            });
+        }
+    }
+
+    void receive(NodeId from, Incarnation sender, Message message) {
+        deliver("receives", message, running -> running.receive(from, sender, message));
+    }
+
+    // --- disk ---
+
+    void setMeanSyncTime(long meanSyncNanos) {
+        meanSyncTime = meanSyncNanos;
+    }
+
+    void setMeanApplyTime(long meanNanos) {
+        meanApplyTime = meanNanos;
+    }
+
+    /** Cancels a pending sync failure, and starts the process if it is down. */
+    void repair() {
+        nextSyncFails = false;
+        startIfDown();
+    }
+
+    void failNextSync() {
+        nextSyncFails = true;
+    }
+
+    long applyDelay() {
+        return meanApplyTime == 0 ? 0 : random.exponential(meanApplyTime);
+    }
+
+    void journal(long token, List<Write> writes) {
+        disk.collect(token, world.tampering().writes(writes));
+        if (!disk.isBusy()) {
+            sync();
+        }
+    }
+
+    private void sync() {
+        disk.beginSync();
+        RaftProcess writer = raftProcess;
+        world.schedule().after(random.between(100_000, 2 * meanSyncTime), id.text(), "synced", () -> {
+            if (raftProcess == writer) {
+                synced();
+            }
+        });
+    }
+
+    private void synced() {
+        if (nextSyncFails) {
+            nextSyncFails = false;
+            crash();
+            world.schedule().after(random.exponential(Schedule.SECOND), id.text(), "restarts", this::startIfDown);
+            return;
+        }
+        DurableState before = disk.durable();
+        long token = disk.finishSync();
+        world.rules().onSync(this, before, disk.durable());
+        long needed = disk.durable().snapshotIndex();
+        deliver("persisted", token, running -> {
+            if (!disk.isBusy() && disk.hasWritesAfter(token)) {
+                sync();
+            }
+            running.onPersisted(token);
+            snapshots.headMap(needed, false).clear();
+        });
+    }
+
+    void startIfDown() {
+        if (raftProcess == null) {
+            start();
+        }
+    }
+
+    /** Stores a snapshot after a simulated delay, and then runs the callback. */
+    void store(StoredSnapshot snapshot, Consumer<RaftProcess> callback) {
+        RaftProcess writer = raftProcess;
+        world.schedule()
+                .after(
+                        random.between(100_000, 3 * meanSyncTime),
+                        id.text(),
+                        "stored",
+                        snapshot.meta().index(),
+                        () -> {
+                            if (raftProcess == writer) {
+                                snapshots.put(snapshot.meta().index(), snapshot);
+                                deliver("stored", snapshot.meta().index(), callback);
+                            }
+                        });
+    }
+
+    Optional<StoredSnapshot> snapshot(long index) {
+        return Optional.ofNullable(snapshots.get(index));
+    }
+}

@@ -1,0 +1,118 @@
+package io.quorate.sim.server;
+
+import java.time.Duration;
+
+/** One replica's connection to its source: the source's binlog dump thread and the socket. */
+final class BinlogDumpThread {
+
+    /** A source notices a silent replica when a heartbeat cannot be sent. */
+    private static final long DEAD_REPLICA_TIMEOUT_NANOS =
+            Duration.ofSeconds(30).toNanos();
+
+    final SimServer source;
+    final SimServer replica;
+    private final boolean isSemiSync;
+    /** With MySQL's auto-positioning, the transactions that the replica had when it connected. */
+    private final Gtids excludedGtids;
+
+    private int nextEntryIndex;
+    /** The position that the replica acknowledges. An acknowledgement lost in a partition is sent again later. */
+    private int sentUpToIndex;
+
+    private int acknowledgedUpToIndex;
+    private boolean isSending;
+    private boolean isClosedBySource;
+    private boolean isClosedByReplica;
+    private boolean hasLostPower;
+
+    BinlogDumpThread(SimServer source, SimServer replica, int firstIndex, Gtids excludedGtids) {
+        this.source = source;
+        this.replica = replica;
+        this.isSemiSync = replica.channel.receiver.isSemiSyncActive;
+        this.nextEntryIndex = firstIndex;
+        this.excludedGtids = excludedGtids;
+    }
+
+    boolean isSemiSync() {
+        return isSemiSync;
+    }
+
+    boolean hasAcknowledged(int index) {
+        return isSemiSync && acknowledgedUpToIndex > index;
+    }
+
+    /** The index of the first binary log entry that is not sent yet. */
+    int nextIndex() {
+        return nextEntryIndex;
+    }
+
+    /** Whether events and heartbeats get from the source to the replica's host. */
+    boolean canDeliverEvents() {
+        return !isClosedBySource && source.isUp() && isNetworkUp();
+    }
+
+    /** Whether the replica's host has received a TCP reset. A source that lost power never sends one, because the replica only reads. */
+    boolean isReset() {
+        return isClosedBySource && !hasLostPower && isNetworkUp() && source.hasPower();
+    }
+
+    private boolean isNetworkUp() {
+        return !source.network.isCut(source.name(), replica.name());
+    }
+
+    void scheduleSend() {
+        if (!isSending && !isClosedByReplica) {
+            isSending = true;
+            replica.after(replica.latency(), this::send);
+        }
+    }
+
+    private void send() {
+        isSending = false;
+        if (isClosedByReplica || !canDeliverEvents()) {
+            return;
+        }
+        Binlog binlog = source.storage.binlog;
+        int sentUpTo = 0;
+        while (nextEntryIndex < binlog.size()) {
+            Binlog.Entry entry = binlog.get(nextEntryIndex++);
+            if (!excludedGtids.contains(entry.transaction().id())) {
+                replica.channel.append(entry);
+                sentUpTo = nextEntryIndex;
+            }
+        }
+        replica.channel.receiver.onEventsReceived(binlog.end());
+        if (isSemiSync && sentUpTo > 0) {
+            sentUpToIndex = sentUpTo;
+        }
+        if (sentUpToIndex > acknowledgedUpToIndex) {
+            int upTo = sentUpToIndex;
+            source.after(replica.latency(), () -> acknowledge(upTo));
+        }
+    }
+
+    private void acknowledge(int upTo) {
+        if (!isClosedBySource && isNetworkUp()) {
+            acknowledgedUpToIndex = Math.max(acknowledgedUpToIndex, upTo);
+            source.commits.onAcknowledgement();
+        }
+    }
+
+    void closeBySource() {
+        isClosedBySource = true;
+        hasLostPower = !source.hasPower();
+        source.commits.binlogDumpThreads.remove(this);
+        if (!isClosedByReplica) {
+            replica.after(replica.latency(), replica.channel.receiver::checkConnection);
+        }
+    }
+
+    void closeByReplica() {
+        isClosedByReplica = true;
+        if (isNetworkUp() && replica.hasPower() && source.isUp()) {
+            source.commits.binlogDumpThreads.remove(this);
+        } else if (!isClosedBySource) {
+            source.after(DEAD_REPLICA_TIMEOUT_NANOS, this::closeBySource);
+        }
+    }
+}

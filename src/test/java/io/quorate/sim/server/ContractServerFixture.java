@@ -1,0 +1,56 @@
+package io.quorate.sim.server;
+
+import io.quorate.concurrent.Tasks;
+import io.quorate.model.InstanceKey;
+import io.quorate.mysql.ServerGateways;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** Three servers of one flavor, simulated or real, and the faults that {@link ServerContract} needs. Servers are numbered from 0. */
+interface ContractServerFixture extends AutoCloseable {
+
+    int SERVER_COUNT = 3;
+
+    Flavor flavor();
+
+    /** Provides the servers' clock, which is simulated or real. */
+    Tasks tasks();
+
+    /** Runs blocking work in the background. */
+    <T> CompletableFuture<T> fork(Supplier<T> work);
+
+    ServerGateways gateways();
+
+    InstanceKey key(int server);
+
+    /** Makes all servers running, empty and writable, with default settings and no source. */
+    void reset();
+
+    /** Starts replication with GTID positioning. */
+    void replicate(int replica, int source);
+
+    /** Sends an insert as an application's account, and returns without waiting for the reply. */
+    Supplier<Write.State> insert(int server, long row);
+
+    /** The rows that a client sees. */
+    Set<Long> rows(int server);
+
+    /** Call before {@link #replicate}, which derives the heartbeat period from the timeout. */
+    void setNetTimeout(int server, Duration timeout);
+
+    void disableGtidStrictMode(int server);
+
+    void kill(int server);
+
+    /** Starts a killed server as writable. Its replication starts too. */
+    void start(int server);
+
+    void hang(int server);
+
+    void resume(int server);
+
+    @Override
+    void close();
+}

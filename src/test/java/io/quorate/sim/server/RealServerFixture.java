@@ -1,0 +1,233 @@
+package io.quorate.sim.server;
+
+import io.quorate.concurrent.Tasks;
+import io.quorate.concurrent.ThreadTasks;
+import io.quorate.model.InstanceKey;
+import io.quorate.mysql.MySqlFixture;
+import io.quorate.mysql.ReplicationThreads;
+import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.ServerGateways;
+import io.quorate.mysql.jdbc.JdbcServerGateways;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.sandbox.ReplicationLink;
+import io.quorate.sandbox.Sandbox;
+import io.quorate.sandbox.SandboxException;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.ServerSpec;
+import io.quorate.sandbox.TestServers;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Real servers that all cases share. Their options match the defaults of {@link SimServer}. */
+final class RealServerFixture implements ContractServerFixture {
+
+    private static final int READ_ONLY_ERROR = 1290;
+    private static final int OFFLINE_MODE_ERROR = 3032;
+
+    private final ServerDistribution distribution;
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final Tasks tasks = new ThreadTasks(threads, InstantSource.system());
+    private final List<SandboxServer> servers;
+    private final List<CompletableFuture<Write.State>> inserts = new ArrayList<>();
+    private final Set<Integer> hungServers = new HashSet<>();
+
+    RealServerFixture(ServerDistribution distribution) {
+        this.distribution = distribution;
+        Sandbox sandbox = TestServers.sandbox(distribution);
+        ServerSpec spec =
+                ServerSpec.of(distribution).with("relay-log-recovery=OFF").with(semiSyncOptions());
+        this.servers = tasks.inParallel(IntStream.range(0, SERVER_COUNT).boxed().toList(), index -> {
+            SandboxServer server = sandbox.start(spec);
+            server.execute(
+                    "SET sql_log_bin = 0",
+                    "CREATE DATABASE contract",
+                    "CREATE TABLE contract.t (id BIGINT PRIMARY KEY)",
+                    "CREATE USER app@'%' IDENTIFIED BY ''",
+                    "GRANT INSERT ON contract.* TO app@'%'");
+            if (distribution.isMariaDb()) {
+                // Needed to skip a transaction.
+                server.execute("SET sql_log_bin = 0", "GRANT SUPER ON *.* TO quorate@'%'");
+            }
+            return server;
+        });
+    }
+
+    private String[] semiSyncOptions() {
+        if (distribution.isMariaDb()) {
+            return new String[] {"rpl_semi_sync_master_wait_point=AFTER_SYNC"};
+        }
+        return new String[] {"plugin-load-add=semisync_source.so", "plugin-load-add=semisync_replica.so"};
+    }
+
+    @Override
+    public Flavor flavor() {
+        return distribution.isMariaDb() ? Flavor.MARIADB : Flavor.MYSQL;
+    }
+
+    @Override
+    public Tasks tasks() {
+        return tasks;
+    }
+
+    @Override
+    public <T> CompletableFuture<T> fork(Supplier<T> work) {
+        return tasks.fork(work);
+    }
+
+    @Override
+    public ServerGateways gateways() {
+        return new JdbcServerGateways(MySqlFixture.settings(), InstantSource.system());
+    }
+
+    @Override
+    public InstanceKey key(int server) {
+        return servers.get(server).key();
+    }
+
+    @Override
+    public void reset() {
+        List.copyOf(hungServers).forEach(this::resume);
+        servers.stream().filter(server -> !server.isRunning()).forEach(SandboxServer::start);
+        onEachServer(gateway -> {
+            gateway.setSemiSyncSource(false);
+            gateway.setSemiSyncReplica(false);
+        });
+        inserts.forEach(tasks::await);
+        inserts.clear();
+        onEachServer(gateway -> {
+            gateway.setReadOnly(false, true);
+            gateway.stopReplication("", ReplicationThreads.BOTH);
+            gateway.resetReplication("");
+        });
+        for (SandboxServer server : servers) {
+            server.execute("SET sql_log_bin = 0", "DELETE FROM contract.t", "SET GLOBAL slave_net_timeout = DEFAULT");
+            killDumpThreads(server);
+            if (distribution.isMariaDb()) {
+                server.execute(
+                        "RESET MASTER",
+                        "SET GLOBAL gtid_slave_pos = ''",
+                        "SET GLOBAL gtid_strict_mode = 1",
+                        "CHANGE MASTER TO MASTER_DELAY = 0",
+                        "RESET SLAVE ALL");
+            } else {
+                server.execute(
+                        "SET GLOBAL offline_mode = 0",
+                        TestServers.refusesLegacyKeywords(distribution)
+                                ? "RESET BINARY LOGS AND GTIDS"
+                                : "RESET MASTER");
+            }
+        }
+    }
+
+    /** A source keeps the dump thread of a stopped replica until it next sends something. */
+    private static void killDumpThreads(SandboxServer server) {
+        String dumpThread = "SELECT id FROM information_schema.processlist WHERE user = 'repl'";
+        for (Optional<String> id = server.queryOne(dumpThread); id.isPresent(); id = server.queryOne(dumpThread)) {
+            try {
+                server.execute("KILL " + id.get());
+            } catch (SandboxException e) {
+                if (server.queryOne(dumpThread).equals(id)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private interface Step {
+        void on(ServerGateway gateway) throws ServerException;
+    }
+
+    private void onEachServer(Step step) {
+        for (SandboxServer server : servers) {
+            try (ServerGateway gateway = MySqlFixture.operationsGateway(server.key())) {
+                step.on(gateway);
+            } catch (ServerException e) {
+                throw new IllegalStateException("Failed to reset " + server, e);
+            }
+        }
+    }
+
+    @Override
+    public void replicate(int replica, int source) {
+        servers.get(replica).replication().follow(servers.get(source), ReplicationLink.standard());
+    }
+
+    @Override
+    public Supplier<Write.State> insert(int server, long row) {
+        String url = "jdbc:mysql://" + key(server) + "/contract?user=app&sslMode=DISABLED&socketTimeout=60000";
+        CompletableFuture<Write.State> outcome = tasks.fork(() -> {
+            try (var connection = DriverManager.getConnection(url);
+                    var statement = connection.createStatement()) {
+                statement.execute("INSERT INTO t VALUES (" + row + ")");
+                return Write.State.ACKNOWLEDGED;
+            } catch (SQLException e) {
+                return (e.getErrorCode() == READ_ONLY_ERROR || e.getErrorCode() == OFFLINE_MODE_ERROR)
+                        ? Write.State.REJECTED
+                        : Write.State.UNKNOWN;
+            }
+        });
+        inserts.add(outcome);
+        return () -> outcome.getNow(Write.State.PENDING);
+    }
+
+    @Override
+    public Set<Long> rows(int server) {
+        return servers.get(server).queryOne("SELECT GROUP_CONCAT(id) FROM contract.t").stream()
+                .flatMap(ids -> Arrays.stream(ids.split(",")))
+                .map(Long::valueOf)
+                .collect(Collectors.toSet());
+    }
+
+    @Override
+    public void setNetTimeout(int server, Duration timeout) {
+        servers.get(server).execute("SET GLOBAL slave_net_timeout = " + timeout.toSeconds());
+    }
+
+    @Override
+    public void disableGtidStrictMode(int server) {
+        servers.get(server).execute("SET GLOBAL gtid_strict_mode = 0");
+    }
+
+    @Override
+    public void kill(int server) {
+        servers.get(server).kill();
+    }
+
+    @Override
+    public void start(int server) {
+        servers.get(server).start();
+    }
+
+    @Override
+    public void hang(int server) {
+        servers.get(server).pause();
+        hungServers.add(server);
+    }
+
+    @Override
+    public void resume(int server) {
+        servers.get(server).resume();
+        hungServers.remove(server);
+    }
+
+    @Override
+    public void close() {
+        servers.forEach(SandboxServer::close);
+        threads.shutdownNow();
+    }
+}

@@ -1,0 +1,171 @@
+package io.quorate.sim.server;
+
+import io.quorate.mysql.ReplicationThreads;
+import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.sql.ServerException;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The gateway calls that start an I/O thread with a lowered {@code replica_net_timeout}. They send the same sequence of
+ * statements as the JDBC gateway, so that a node can crash between any two.
+ */
+final class ReconnectCalls {
+
+    private static final long DEFAULT_SECONDS = 60;
+    private static final long LOW_SECONDS = 5;
+    private static final Duration MARGIN = Duration.ofMillis(500);
+    private static final Duration THREAD_START_WAIT = Duration.ofMillis(250);
+
+    record LoweredTimeout(long from, long to) {
+
+        /** Restores the original value, unless another client has changed the variable since. */
+        void undoOn(SimServer server) {
+            if (server.netTimeout == to) {
+                server.netTimeout = from;
+            }
+        }
+    }
+
+    private final Connection connection;
+    private @Nullable LoweredTimeout loweredTimeout;
+
+    ReconnectCalls(Connection connection) {
+        this.connection = connection;
+    }
+
+    void startWithShortTimeout() throws ServerException {
+        lowerNetTimeout(ServerGateway.SHORT_CONNECT_TIMEOUT_SECONDS);
+        runAndRestoreTimeout(() -> {
+            start(ReplicationThreads.BOTH);
+            return awaitOutcome(THREAD_START_WAIT);
+        });
+    }
+
+    boolean reconnect(Duration requestedTimeout) throws ServerException {
+        long seconds = Math.max(1, requestedTimeout.toSeconds());
+        Duration timeout = Duration.ofSeconds(seconds).plus(MARGIN);
+        boolean isLowered = lowerNetTimeout(seconds);
+        boolean isConnected = runAndRestoreTimeout(() -> restart(timeout));
+        boolean hadLowTimeout = isLowered || resetTimeoutIfStillLowered(seconds, timeout.plus(MARGIN));
+        if (isConnected && hadLowTimeout) {
+            restart(timeout);
+        }
+        return isConnected;
+    }
+
+    /** Runs the trial login of a takeover. */
+    <T> T runTrialLogin(Connection.CallBody<T> login) throws ServerException {
+        lowerNetTimeout(ServerGateway.TRIAL_CONNECT_TIMEOUT_SECONDS);
+        return runAndRestoreTimeout(login);
+    }
+
+    /** Uses no {@code finally}, because a node that crashes sends nothing more. */
+    private <T> T runAndRestoreTimeout(Connection.CallBody<T> steps) throws ServerException {
+        T result;
+        try {
+            result = steps.run();
+        } catch (ServerException e) {
+            if (connection.isOpen()) {
+                restore();
+            } else if (loweredTimeout != null) {
+                connection.gateways.unrestoredTimeouts.put(connection.key, loweredTimeout);
+            }
+            throw e;
+        }
+        restore();
+        return result;
+    }
+
+    private boolean restart(Duration timeout) throws ServerException {
+        stop(ReplicationThreads.IO);
+        start(ReplicationThreads.IO);
+        return awaitOutcome(timeout);
+    }
+
+    void stop(ReplicationThreads threads) throws ServerException {
+        connection.executeBlocking(
+                Statement.Kind.STOP_REPLICATION,
+                "STOP REPLICA" + suffix(threads),
+                (server, execution) -> server.channel.whenIdle(() -> server.channel.stop(threads, execution)));
+    }
+
+    void start(ReplicationThreads threads) throws ServerException {
+        connection.executeOnChannel(
+                Statement.Kind.START_REPLICATION,
+                "START REPLICA" + suffix(threads),
+                server -> server.channel.start(threads, null));
+    }
+
+    private static String suffix(ReplicationThreads threads) {
+        return threads == ReplicationThreads.BOTH ? "" : " " + threads + "_THREAD";
+    }
+
+    private boolean awaitOutcome(Duration timeout) throws ServerException {
+        connection.await(
+                timeout,
+                server -> !server.channel.exists()
+                        || server.channel.receiver.state().isRunning()
+                        || server.channel.receiver.error.isPresent());
+        return connection.query(server -> server.channel.receiver.state().isRunning());
+    }
+
+    private boolean lowerNetTimeout(long seconds) throws ServerException {
+        restore();
+        long original = connection.query(server -> server.netTimeout);
+        if (original <= Math.max(seconds, LOW_SECONDS) || original == ServerGateway.SHORT_CONNECT_TIMEOUT_SECONDS) {
+            return false;
+        }
+        LoweredTimeout change = new LoweredTimeout(original, seconds);
+        loweredTimeout = change;
+        setNetTimeout(seconds, change, server -> server.netTimeout = seconds);
+        return true;
+    }
+
+    boolean isLowered() {
+        return loweredTimeout != null;
+    }
+
+    void restore() throws ServerException {
+        if (loweredTimeout != null) {
+            undo(loweredTimeout);
+            loweredTimeout = null;
+        }
+    }
+
+    void undo(LoweredTimeout change) throws ServerException {
+        setNetTimeout(change.from(), change, change::undoOn);
+        connection.gateways.unrestoredTimeouts.remove(connection.key, change);
+    }
+
+    private void setNetTimeout(long seconds, LoweredTimeout change, Connection.Change assignment)
+            throws ServerException {
+        try {
+            connection.execute(
+                    Statement.Kind.SET_NET_TIMEOUT, "SET GLOBAL replica_net_timeout = " + seconds, server -> {
+                        assignment.on(server);
+                        server.isNetTimeoutSetByQuorate = true;
+                    });
+        } catch (ServerException e) {
+            connection.gateways.unrestoredTimeouts.put(connection.key, change);
+            throw e;
+        }
+    }
+
+    /** Only MySQL records which account set the variable. */
+    private boolean resetTimeoutIfStillLowered(long seconds, Duration timeout) throws ServerException {
+        boolean isRestored = connection.await(
+                timeout,
+                server -> server.isMariaDb()
+                        || !server.isNetTimeoutSetByQuorate
+                        || (server.netTimeout != seconds
+                                && server.netTimeout != ServerGateway.SHORT_CONNECT_TIMEOUT_SECONDS));
+        if (!isRestored) {
+            connection.execute(
+                    Statement.Kind.SET_NET_TIMEOUT,
+                    "SET GLOBAL replica_net_timeout = DEFAULT",
+                    server -> server.netTimeout = DEFAULT_SECONDS);
+        }
+        return !isRestored;
+    }
+}

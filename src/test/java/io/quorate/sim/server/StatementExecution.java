@@ -1,0 +1,45 @@
+package io.quorate.sim.server;
+
+import io.quorate.mysql.sql.ServerException;
+import org.jspecify.annotations.Nullable;
+
+/** A statement on the server. Like a real one, it keeps running after its caller has given up. */
+final class StatementExecution {
+
+    private boolean isDone;
+    private @Nullable ServerException error;
+
+    /** A change that takes no time. */
+    interface Effect {
+        void apply() throws ServerException;
+    }
+
+    /** Applies the effect and ends the statement with the effect's result. */
+    void complete(Effect effect) {
+        try {
+            effect.apply();
+        } catch (ServerException e) {
+            error = e;
+        }
+        isDone = true;
+    }
+
+    void succeed() {
+        isDone = true;
+    }
+
+    void fail(ServerException cause) {
+        error = cause;
+        isDone = true;
+    }
+
+    boolean isDone() {
+        return isDone;
+    }
+
+    void throwIfFailed() throws ServerException {
+        if (error != null) {
+            throw error;
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package io.quorate.soak;
+
+import static io.quorate.soak.SoakEnvironment.require;
+
+import io.quorate.sandbox.LosslessSemiSync;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.soak.Application.Acknowledgement;
+import java.util.List;
+
+/** A planned takeover in a healthy cluster, with its checks. In every replication mode it must lose nothing. */
+final class CheckedTakeover {
+
+    private CheckedTakeover() {}
+
+    static void run(SoakEnvironment environment, RoundSetup setup, SandboxServer target) {
+        SandboxServer oldPrimary = environment.primary();
+        boolean usesSemiSync =
+                LosslessSemiSync.isAvailable(oldPrimary.distribution()) && LosslessSemiSync.isSourceEnabled(oldPrimary);
+        environment.awaitCaughtUp(List.of(target));
+        environment.awaitSettledWithPrimary(oldPrimary);
+        long startedAt = System.nanoTime();
+        environment
+                .nodes()
+                .command("graceful-master-takeover-auto/" + SoakNodes.path(oldPrimary.key()) + "/"
+                        + SoakNodes.path(target.key()));
+        environment.awaitSettledWithPrimary(target);
+        for (SandboxServer replica : environment.replicas()) {
+            require(replica.isSeenReadOnly(), replica + " is writable after the takeover to " + target);
+            setup.requireReplicatesFrom(replica, target);
+        }
+        require(Channel.all(target).isEmpty(), "the new primary " + target + " still has a channel");
+        require(
+                !usesSemiSync || LosslessSemiSync.isSourceEnabled(target),
+                "semi-sync is off on the new primary " + target);
+        DataChecks.requireEqualTables(environment, target, environment.replicas());
+        List<Acknowledgement> rows = environment.application().acknowledgedSince(startedAt);
+        DataChecks.requireNone(Application.missingOn(rows, target), "acknowledged rows are lost in a takeover");
+        DataChecks.requireNone(
+                DataChecks.acknowledgedByReplacedPrimaries(rows, List.of(oldPrimary, target)),
+                "rows were acknowledged by a second server in a takeover");
+    }
+}

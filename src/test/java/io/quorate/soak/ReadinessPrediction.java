@@ -1,0 +1,40 @@
+package io.quorate.soak;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.sandbox.SandboxServer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/** What {@code readiness} answered before the fault. */
+record ReadinessPrediction(JsonNode summary) {
+
+    boolean isReady() {
+        return summary.path("state").asText().equals("ready");
+    }
+
+    /** Whether the server is the successor or one of the stated alternatives. */
+    boolean listsAsSuccessor(SandboxServer server) {
+        List<String> successors =
+                new ArrayList<>(List.of(summary.path("successor").asText()));
+        summary.path("alternativeSuccessors").forEach(other -> successors.add(other.asText()));
+        return successors.contains(server.key().toString());
+    }
+
+    /** Whether a warning names both the server and the variable. */
+    boolean warnsOf(SandboxServer server, String variable) {
+        return summary.path("warnings").findValuesAsText("sentence").stream()
+                .anyMatch(warning -> warning.contains(server.key().toString()) && warning.contains(variable));
+    }
+
+    /** Semi-sync never times out before a fault, so {@code semi_sync_fallback} also guarantees no loss. */
+    boolean promisesNoLoss() {
+        return Set.of("none", "semi_sync_fallback")
+                .contains(summary.path("maxLoss").asText());
+    }
+
+    /** Whether transactions may be lost that only a filtered, incomplete or multi-source replica received. */
+    boolean excludesFilteredReplicas() {
+        return promisesNoLoss() || summary.path("maxLoss").asText().equals("unreceived_by_donors");
+    }
+}
