@@ -29,9 +29,9 @@ class WaitingCommitsProbeIT {
     void aSecondProbeSucceedsWhenCommitsThatWaitForSemiSyncBlockedTheFirst() throws Exception {
         ServerDistribution version = ServerDistribution.MARIADB_11_4;
         ExecutorService clients = Executors.newCachedThreadPool();
-        try (ServerLab lab = new ServerLab()) {
-            lab.require(version);
-            try (SandboxTopology topology = lab.sandbox()
+        try (MySqlFixture fixture = new MySqlFixture()) {
+            fixture.assumeAvailable(version);
+            try (SandboxTopology topology = fixture.sandbox()
                     .topology(version)
                     .with(LosslessSemiSync.options(version))
                     .start()) {
@@ -42,7 +42,7 @@ class WaitingCommitsProbeIT {
                 // mutex.
                 startCommit(clients, server, 1);
                 startCommit(clients, server, 2);
-                JdbcServerGateways gateways = new JdbcServerGateways(ServerLab.settings(), InstantSource.system());
+                JdbcServerGateways gateways = new JdbcServerGateways(MySqlFixture.settings(), InstantSource.system());
 
                 assertThatThrownBy(() -> probe(gateways, server)).isInstanceOf(ServerException.class);
                 try (ServerGateway gateway = gateways.withTimeout(server.key(), TIMEOUT)) {

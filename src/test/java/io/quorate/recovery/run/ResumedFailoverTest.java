@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.hooks.HookPoint;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.ProbeFailure;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topologies;
@@ -95,6 +96,22 @@ class ResumedFailoverTest {
         assertThat(result.lostReplicas()).isEmpty();
         assertThat(replica.source()).contains(key("db2"));
         assertThat(replica.isReplicating()).isTrue();
+    }
+
+    /** {@code WaitingCommitsProbeIT} shows on a real server that only the first probe is blocked. */
+    @Test
+    void aPromotedCandidateIsProbedAgainIfItStillAnswersPings() {
+        killLeaderBefore("db4", "start");
+        Topology topology = incident.servers.observedTopology("db1:3306", Topologies.NOW);
+        FakeServer successor = incident.servers.server("db2");
+        successor.failOn("probe", ProbeFailure.Kind.TIMEOUT);
+        successor.before("probe", () -> successor.before("probe", () -> successor.stopFailing("probe")));
+
+        RecoveryRecord.Result result = Incident.result(resume(topology));
+
+        assertThat(result.successor()).contains(key("db2"));
+        assertThat(result.lostReplicas()).isEmpty();
+        assertThat(incident.servers.server("db4").isReplicating()).isTrue();
     }
 
     @Test
