@@ -22,13 +22,13 @@ import org.junit.jupiter.api.Test;
 /** The import rules of docs/internals/architecture.md. */
 class LayersTest {
 
-    /** Packages that depend on no other and that every layer may use, except the client. */
+    /** Shared base packages. Every other layer may import them, except client, cli and raft.core. */
     private static final Set<String> COMMON = Set.of("model", "concurrent", "dns", "tls", "settings");
 
     /** Layers that connect the others, and so may import any of them. */
     private static final Set<String> WIRING = Set.of("app", "demo");
 
-    /** Each layer with the layers that it may import. The longest name that matches a package applies. */
+    /** Maps each layer to the layers it may import. A package belongs to the layer with the longest matching name. */
     private static final Map<String, Set<String>> MAY_IMPORT = """
             settings: model
             mysql: connector

@@ -42,7 +42,7 @@ class StoredNamesTest {
         }
 
         assertThat(pinned.stream().filter(name -> !names.contains(name)))
-                .as("names that existing stores and nodes use; keep them with @JsonProperty")
+                .as("removed names that stored data or other nodes still use; keep them with @JsonProperty")
                 .isEmpty();
         assertThat(names.stream().filter(name -> !pinned.contains(name)))
                 .as("new names; see docs/internals/log-formats.md, then pin them with -Dquorate.write=true")

@@ -7,8 +7,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 
 /**
- * The seed of every test that generates its input. It is fixed unless {@code quorate.seed} is set, to a number that
- * replays a run or to {@code random}, as the {@code full} profile does.
+ * The seed of every test that generates its input. The seed is fixed by default. Set {@code quorate.seed} to a
+ * number to replay a run, or to {@code random} for a new seed. The {@code full} profile uses {@code random}.
  */
 public final class TestSeed {
 

@@ -36,7 +36,7 @@ class TestSeedTest {
             for (Path file : files.filter(path -> path.toString().matches(".*(Test|IT|Contract)\\.java"))
                     .toList()) {
                 assertThat(OWN_SEED.matcher(Files.readString(file)).find())
-                        .as("%s draws its own seed; use TestSeed.get()", file)
+                        .as("%s generates its own random seed; use TestSeed.get()", file)
                         .isFalse();
             }
         }

@@ -70,7 +70,7 @@ final class ActionabilityRules {
         if (timing.mayBeStall()) {
             return Actionability.notYet(
                     "The primary may only be stalled; it is replaced after "
-                            + Confirmation.formatSeconds(timing.stallDelay()) + " of silence (PrimaryStallSeconds)",
+                            + Confirmation.formatSeconds(timing.stallDelay()) + " without a response (PrimaryStallSeconds)",
                     later(timing.lastAlive().plus(timing.stallDelay()), nextReview(facts)));
         }
         int requiredReplicas = confirmation(facts).requiredReplicas(facts.reachableReplicaCount());
@@ -122,12 +122,13 @@ final class ActionabilityRules {
                 && !facts.wasSeenByThisProcess()
                 && !facts.otherWriters().isEmpty()) {
             return Optional.of(
-                    "It may have been replaced while this node was down; writable now: " + facts.otherWriters());
+                    "The primary may have been replaced while this node was down; other writable primaries: "
+                    + facts.otherWriters());
         }
         int connectedReplicas = facts.count(ReplicaEvidence.CONNECTED) + facts.count(ReplicaEvidence.RECEIVING);
         return connectedReplicas == 0
                 ? Optional.empty()
-                : Optional.of("Replicas are connected to it: " + summarizeEvidence(facts));
+                : Optional.of("Replicas are connected to the server: " + summarizeEvidence(facts));
     }
 
     private static boolean hasUndecidedReplica(Facts facts) {
@@ -200,7 +201,8 @@ final class ActionabilityRules {
                 + Confirmation.formatSeconds(duration);
         return failures.attempts() < attempts || duration.compareTo(window) < 0
                 ? Actionability.notYet(
-                        message + "; " + attempts + " and " + Confirmation.formatSeconds(window) + " are required",
+                        message + "; a failover requires " + attempts + " failed writes over "
+                        + Confirmation.formatSeconds(window),
                         later(failures.since().plus(window), nextReview(facts)))
                 : Actionability.actionable(RecoveryKind.PRIMARY, message);
     }
@@ -253,7 +255,7 @@ final class ActionabilityRules {
         }
         return facts.confirmingReplicaCount() == 0
                 ? Actionability.detectionOnly("No replica has lost its connection: " + summarizeEvidence(facts))
-                : Actionability.actionable(recovery, "Its replicas cannot reach it: " + summarizeEvidence(facts));
+                : Actionability.actionable(recovery, "The server's replicas cannot reach it: " + summarizeEvidence(facts));
     }
 
     // ---- helpers

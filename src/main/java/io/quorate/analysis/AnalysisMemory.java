@@ -71,24 +71,24 @@ public final class AnalysisMemory {
     /** As {@link #after(Topology)}, with knowledge of the cluster from outside the topology. */
     public AnalysisMemory after(Topology topology, ClusterContext context) {
         Map<InstanceKey, IoThreadHistory> changed = null;
-        int known = 0;
+        int historyCount = 0;
         for (Member member : topology.members()) {
             IoThreadHistory before = threads.get(member.key());
-            Optional<IoThreadHistory> now = next(member, before);
-            known += now.isPresent() ? 1 : 0;
+            Optional<IoThreadHistory> now = nextHistory(member, before);
+            historyCount += now.isPresent() ? 1 : 0;
             if (now.isPresent() && !now.get().equals(before)) {
                 changed = changed == null ? new HashMap<>(threads) : changed;
                 changed.put(member.key(), now.get());
             }
         }
-        Map<InstanceKey, IoThreadHistory> after = changed == null ? threads : changed;
+        Map<InstanceKey, IoThreadHistory> newHistories = changed == null ? threads : changed;
         FrozenCoordinates frozenNow = frozen.after(topology);
         Map<InstanceKey, WriteFailures> writesNow = writeFailuresIn(topology);
         ReplicaStalls stallsNow = stalls.after(topology);
         ClientRefusals clientRefusalsNow = clientRefusals.after(topology);
         SourceHistory sourcesNow = sources.after(topology, context);
-        if (known != after.size()) {
-            after = withoutRemoved(after, topology);
+        if (historyCount != newHistories.size()) {
+            newHistories = withoutRemoved(newHistories, topology);
         } else if (changed == null
                 && frozenNow.equals(frozen)
                 && writesNow == writes
@@ -97,7 +97,7 @@ public final class AnalysisMemory {
                 && sourcesNow.equals(sources)) {
             return this;
         }
-        return new AnalysisMemory(startedAt, after, frozenNow, writesNow, stallsNow, clientRefusalsNow, sourcesNow);
+        return new AnalysisMemory(startedAt, newHistories, frozenNow, writesNow, stallsNow, clientRefusalsNow, sourcesNow);
     }
 
     /** Adds the result of a write probe. Returns this instance if nothing changes. */
@@ -108,7 +108,7 @@ public final class AnalysisMemory {
         }
         Map<InstanceKey, WriteFailures> next = new HashMap<>(writes);
         if (isFailure) {
-            next.merge(trial.key(), WriteFailures.first(trial), (known, first) -> known.plus(trial));
+            next.merge(trial.key(), WriteFailures.first(trial), (previous, first) -> previous.plus(trial));
         } else {
             next.remove(trial.key());
         }
@@ -141,14 +141,14 @@ public final class AnalysisMemory {
         return remaining;
     }
 
-    private Optional<IoThreadHistory> next(Member member, @Nullable IoThreadHistory known) {
+    private Optional<IoThreadHistory> nextHistory(Member member, @Nullable IoThreadHistory previous) {
         Optional<Instant> at = member.observation().lastSeen();
         if (at.isEmpty() || member.instance().isEmpty() || at.get().isBefore(startedAt)) {
             return Optional.empty();
         }
-        return known == null
+        return previous == null
                 ? IoThreadHistory.begin(member.instance().get(), at.get())
-                : known.next(member.instance().get(), at.get());
+                : previous.next(member.instance().get(), at.get());
     }
 
     /** When this process began to probe. */
@@ -193,11 +193,11 @@ public final class AnalysisMemory {
      * Whether the replica has received events after the given time. Only recent progress counts: the probe that showed
      * the progress must be at most {@code duration} older than the replica's latest probe.
      */
-    boolean hasReceived(InstanceKey replica, Instant after, Duration duration) {
+    boolean hasReceived(InstanceKey replica, Instant since, Duration duration) {
         IoThreadHistory history = threads.get(replica);
         return history != null
                 && history.advancedAfter().isPresent()
-                && !history.advancedAfter().get().isBefore(after)
+                && !history.advancedAfter().get().isBefore(since)
                 && !history.advanceSeenAt().plus(duration).isBefore(history.observedAt());
     }
 }

@@ -167,7 +167,7 @@ public final class Analyzer {
         Observation observation = facts.member().observation();
         Instant at = observation.lastChecked().orElse(facts.now());
         if (facts.isValid()) {
-            return new Evidence(facts.key(), observation.lastSeen().orElse(at), "answers");
+            return new Evidence(facts.key(), observation.lastSeen().orElse(at), "is reachable");
         }
         String since = WallTime.text(facts.failingSince().orElse(at));
         String reason = facts.failure().map(ProbeFailure::message).orElse("a probe is still running");

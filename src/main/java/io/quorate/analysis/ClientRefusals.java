@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Tracks since when each server has refused clients because of too many connections. Immutable. One successful probe
+ * Tracks when each server began to refuse clients because of too many connections. Immutable. One successful probe
  * that shows no new refusal resets the time.
  */
 final class ClientRefusals {

@@ -41,8 +41,9 @@ public record Confirmation(int attempts, Duration window, int replicas, Duration
             throw new IllegalArgumentException("PrimaryStallSeconds must be 0 or more, not " + stall);
         }
         if (attempts < 1 || replicas < 1 || window.isNegative()) {
-            throw new IllegalArgumentException("a failure is confirmed by 1 or more attempts, 1 or more replicas and a"
-                    + " time of 0 or more, not by " + attempts + ", " + replicas + " and " + window);
+            throw new IllegalArgumentException("failure confirmation requires at least 1 attempt, at least 1 replica"
+            + " and a non-negative window; got attempts=" + attempts + ", replicas=" + replicas + ", window="
+            + window);
         }
     }
 

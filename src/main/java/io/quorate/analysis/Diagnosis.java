@@ -54,7 +54,7 @@ public record Diagnosis(
         return actionability.kind() == Actionability.Kind.ACTIONABLE && !isSkippable() && !isIgnored;
     }
 
-    /** Whether the failure is to be recorded as detected, with or without a recovery. */
+    /** Whether the failure should be recorded as detected, with or without a recovery. */
     public boolean isDetected() {
         return actionability.kind() != Actionability.Kind.NONE && !isSkippable() && !isIgnored;
     }

@@ -51,14 +51,14 @@ public enum DiagnosisCode {
             ServerRole.PRIMARY,
             RECOVER_IF_CONFIRMED,
             RecoveryKind.PRIMARY,
-            "unreachable, as are some replicas; of the others none replicates"),
+            "unreachable, as are some replicas; no reachable replica is replicating"),
     UNREACHABLE_PRIMARY_WITH_LAGGING_REPLICAS(
             "UnreachableMasterWithLaggingReplicas",
             CRITICAL,
             ServerRole.PRIMARY,
             DETECT,
             null,
-            "unreachable; some replicas replicate, but all lag: it may hang"),
+            "unreachable; some replicas are replicating, but all are lagging, so the server may be hung"),
     UNREACHABLE_PRIMARY(
             "UnreachableMaster",
             WARNING,
@@ -165,7 +165,7 @@ public enum DiagnosisCode {
             ServerRole.CO_PRIMARY,
             RECOVER_IF_CONFIRMED,
             RecoveryKind.CO_PRIMARY,
-            "unreachable, as are some replicas; of the others none replicates"),
+            "unreachable, as are some replicas; no reachable replica is replicating"),
     UNREACHABLE_CO_PRIMARY(
             "UnreachableCoMaster",
             WARNING,
@@ -208,7 +208,7 @@ public enum DiagnosisCode {
             ServerRole.INTERMEDIATE_SOURCE,
             RECOVER_IF_CONFIRMED,
             RecoveryKind.INTERMEDIATE_SOURCE,
-            "unreachable, as are some replicas; of the others none replicates"),
+            "unreachable, as are some replicas; no reachable replica is replicating"),
     DEAD_INTERMEDIATE_SOURCE_AND_REPLICAS(
             "DeadIntermediateMasterAndReplicas",
             CRITICAL,
@@ -222,7 +222,7 @@ public enum DiagnosisCode {
             ServerRole.INTERMEDIATE_SOURCE,
             DETECT,
             null,
-            "unreachable; some replicas replicate, but all lag: it may hang"),
+            "unreachable; some replicas are replicating, but all are lagging, so the server may be hung"),
     UNREACHABLE_INTERMEDIATE_SOURCE(
             "UnreachableIntermediateMaster",
             WARNING,
@@ -281,7 +281,7 @@ public enum DiagnosisCode {
             ServerRole.REPLICA,
             DETECT,
             null,
-            "a replica that has a backlog, or whose source has moved on, and that has made no progress for `StuckReplicaSeconds`"),
+            "a replica that has made no progress for `StuckReplicaSeconds` although it has events to fetch or apply"),
     REFUSES_CLIENTS(
             "RefusesClients",
             WARNING,

@@ -34,13 +34,13 @@ final class EmergencyActions {
                     UNREACHABLE_INTERMEDIATE_SOURCE_WITH_LAGGING_REPLICAS -> probeAndReconnect(facts);
             case DEAD_PRIMARY_AND_REPLICAS -> probeSourceAndReplicas(facts);
             case LOCKED_SEMI_SYNC_PRIMARY_HYPOTHESIS ->
-                List.of(probeSource(facts.key(), NORMAL_INTERVAL, "whether its binary log advances"));
+                List.of(probeSource(facts.key(), NORMAL_INTERVAL, "to check whether the binary log advances"));
             case ALL_PRIMARY_REPLICAS_NOT_REPLICATING, ALL_PRIMARY_REPLICAS_NOT_REPLICATING_OR_DEAD ->
-                List.of(probeSource(facts.key(), NORMAL_INTERVAL, "whether it is still reachable"));
+                List.of(probeSource(facts.key(), NORMAL_INTERVAL, "to check whether the primary is still reachable"));
             case FIRST_TIER_REPLICA_FAILING_TO_CONNECT_TO_PRIMARY ->
                 facts.source()
                         .filter(InstanceKey::isValid)
-                        .map(source -> List.of(probeSource(source, NORMAL_INTERVAL, "a replica cannot connect to it")))
+                        .map(source -> List.of(probeSource(source, NORMAL_INTERVAL, "a replica cannot connect to the primary")))
                         .orElse(List.of());
             case STUCK_REPLICA -> facts.receivesNothing() ? List.of(reconnect(facts)) : List.of();
             default ->
@@ -60,19 +60,19 @@ final class EmergencyActions {
                 List.of(facts.key()),
                 facts.key(),
                 MAX_RESTART_INTERVAL,
-                "it receives nothing, though its source writes");
+                "the replica receives no events although its source is writing");
     }
 
     private static List<EmergencyAction> probeSourceAndReplicas(Facts facts) {
         Duration interval = facts.failingFor().compareTo(FAST_PROBING_PERIOD) < 0 ? FAST_INTERVAL : NORMAL_INTERVAL;
         List<EmergencyAction> actions = new ArrayList<>(3);
-        actions.add(probeSource(facts.key(), interval, "whether it still fails"));
+        actions.add(probeSource(facts.key(), interval, "to check whether the source is still unreachable"));
         actions.add(new EmergencyAction(
                 EmergencyAction.Kind.RE_READ_REPLICAS,
                 facts.replicaKeys(),
                 facts.key(),
                 interval,
-                "whether they are connected to " + facts.key() + ", which is unreachable"));
+                "to check whether the replicas are connected to " + facts.key() + ", which is unreachable"));
         return actions;
     }
 

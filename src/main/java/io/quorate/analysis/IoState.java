@@ -22,8 +22,8 @@ public enum IoState {
     STOPPED;
 
     /**
-     * Matches the three wordings of the connection error: that of MySQL before 8.0.26, which MariaDB also uses, that
-     * since 8.0.26, and that since 9.0.
+     * Matches all three wordings of the connection error. MySQL changed the wording in 8.0.26 and again in 9.0; MariaDB
+     * uses the oldest wording.
      */
     private static final Pattern FAILED_TO_CONNECT =
             Pattern.compile("error (re)?connecting to (master|source)", Pattern.CASE_INSENSITIVE);
@@ -57,11 +57,11 @@ public enum IoState {
     }
 
     private static boolean isDnsOrTlsError(ReplicationError error) {
-        return isUnknownHost(error) || error.number() == 2026;
+        return isUnknownHost(error) || error.number() == 2026; // CR_SSL_CONNECTION_ERROR
     }
 
     static boolean isUnknownHost(ReplicationError error) {
-        return error.number() == 2005;
+        return error.number() == 2005; // CR_UNKNOWN_HOST
     }
 
     /** Orchestrator's test for "failing to connect": any error while connecting, with the SQL thread running. */

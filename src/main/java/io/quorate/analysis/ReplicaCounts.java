@@ -15,8 +15,7 @@ import java.util.function.Predicate;
 
 /**
  * Counts the direct replicas of one server as orchestrator does. Downtimed replicas are included; members of the
- * server's replication group are not. A replica is "valid" if it is reachable. A count that includes unreachable
- * replicas uses their last known state.
+ * server's replication group are not. A count that includes unreachable replicas uses their last known state.
  */
 public final class ReplicaCounts {
 
@@ -124,12 +123,12 @@ public final class ReplicaCounts {
         return valid;
     }
 
-    /** Valid replicas with both threads running. */
+    /** Reachable replicas with both threads running. */
     public int replicating() {
         return replicating;
     }
 
-    /** Valid replicas with a running SQL thread and a connection error. */
+    /** Reachable replicas with a running SQL thread and a connection error. */
     public int failingToConnect() {
         return failingToConnect;
     }
@@ -158,37 +157,37 @@ public final class ReplicaCounts {
         return logging;
     }
 
-    /** Logging replicas with {@code binlog_format=STATEMENT}. */
+    /** Replicas that log replicated transactions with {@code binlog_format=STATEMENT}. */
     public int statement() {
         return statement;
     }
 
-    /** Logging replicas with {@code binlog_format=MIXED}. */
+    /** Replicas that log replicated transactions with {@code binlog_format=MIXED}. */
     public int mixed() {
         return mixed;
     }
 
-    /** Logging replicas with {@code binlog_format=ROW}. */
+    /** Replicas that log replicated transactions with {@code binlog_format=ROW}. */
     public int row() {
         return row;
     }
 
-    /** The number of release series, such as 8.0, among the logging replicas. */
+    /** The number of release series, such as 8.0, among the replicas that log replicated transactions. */
     public int versions() {
         return releaseSeries.size();
     }
 
-    /** Whether all valid replicas use Oracle GTID; false if there are none. */
+    /** Whether all reachable replicas use Oracle GTID; false if there are none. */
     public boolean allOracleGtid() {
         return valid > 0 && oracleGtid == valid;
     }
 
-    /** Whether all valid replicas use MariaDB GTID; false if there are none. */
+    /** Whether all reachable replicas use MariaDB GTID; false if there are none. */
     public boolean allMariaDbGtid() {
         return valid > 0 && mariaDbGtid == valid;
     }
 
-    /** Whether all valid replicas are binlog servers; false if there are none. */
+    /** Whether all reachable replicas are binlog servers; false if there are none. */
     public boolean allBinlogServers() {
         return valid > 0 && binlogServers == valid;
     }

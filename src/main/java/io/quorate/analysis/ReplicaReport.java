@@ -72,7 +72,7 @@ public record ReplicaReport(Member replica, ReplicaEvidence replicaEvidence) {
 
     /**
      * Classifies the replica of a failing source by its forced reconnect and by the time of its connection error.
-     * Returns empty if neither applies, in which case the caller goes by the state of the I/O thread.
+     * Returns empty if neither applies, in which case the caller uses the state of the I/O thread.
      */
     private static Optional<ReplicaEvidence> duringFailure(
             Member replica, Instant lastSeen, SourceFailure failure, AnalysisMemory memory) {
@@ -165,16 +165,16 @@ public record ReplicaReport(Member replica, ReplicaEvidence replicaEvidence) {
             case LOST_CONNECTION -> "lost its connection to " + source + " (" + ioError() + ")";
             case CANNOT_CONNECT -> "has been trying to connect to " + source + " without an answer";
             case RECEIVING -> "still receives from " + source;
-            case CONNECTED -> "its I/O thread is running and reports a connection to " + source;
+            case CONNECTED -> "has a running I/O thread that reports a connection to " + source;
             case CONNECTING -> "is connecting to " + source + " and has not failed yet: no evidence";
             case STALE -> "was not probed since the failure began: no evidence";
             case UNCONFIRMED_ERROR ->
                 "has an error that may not belong to this failure (" + ioError() + "): no evidence";
             case GAVE_UP ->
-                "its I/O thread has stopped with an error that may not belong to this failure (" + ioError()
+                "has a stopped I/O thread with an error that may not belong to this failure (" + ioError()
                         + "): no evidence until the thread is started";
-            case STOPPED -> "its I/O thread was stopped manually: no evidence";
-            case OTHER_ERROR -> "its I/O thread has an unrelated error (" + ioError() + "): no evidence";
+            case STOPPED -> "has a manually stopped I/O thread: no evidence";
+            case OTHER_ERROR -> "has an unrelated I/O thread error (" + ioError() + "): no evidence";
             case UNREACHABLE -> "is unreachable: no evidence";
         };
     }

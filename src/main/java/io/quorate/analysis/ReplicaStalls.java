@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>The SQL thread is stalled if it does not advance although the replica has received more than it has executed. A
- *       configured delay is allowed for.
+ *       configured replication delay does not count as a stall.
  *   <li>The I/O thread is stalled if it does not advance although the source has written more. An idle source causes no
  *       stall.
  * </ul>
@@ -40,11 +40,13 @@ final class ReplicaStalls {
     }
 
     /**
-     * A replica's position, and since when it has been there.
+     * A replica's position, and when the replica stopped advancing.
      *
-     * @param backlogSince when the replica was first seen at {@code executed} with a backlog; null if it has none
-     * @param sourceAt the source's coordinates when the replica was first seen at {@code read}
-     * @param behindSince when the source was first known to be beyond {@code read}; null if it is not
+     * @param backlogSince when the replica was first seen at {@code executedCoordinates} with a backlog; null if it
+     *     has no backlog
+     * @param sourceAt the source's coordinates when the replica was first seen at {@code readCoordinates}
+     * @param behindSince when the source was first known to be beyond {@code readCoordinates}; null if the source
+     *     is not ahead
      */
     private record Position(
             BinlogCoordinates executed,
@@ -134,7 +136,7 @@ final class ReplicaStalls {
             return Optional.of(new Evidence(
                     replica.key(),
                     probedAt,
-                    "has received nothing" + describeSince(behindSince) + ", though its source has written: "
+                    "has received nothing" + describeSince(behindSince) + ", though its source has written new events: "
                             + describeThread("I/O", channel.ioThread(), channel.ioState(), channel.ioError())));
         }
         return Optional.empty();

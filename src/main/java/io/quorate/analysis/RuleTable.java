@@ -30,7 +30,7 @@ final class RuleTable {
         Map<DiagnosisCode, Rule> remaining = new EnumMap<>(DiagnosisCode.class);
         for (Rule rule : rules) {
             if (remaining.put(rule.code(), rule) != null) {
-                throw new IllegalStateException(rule.code() + " has two rows");
+                throw new IllegalStateException(rule.code() + " has more than one rule");
             }
         }
         List<Rule> ordered = new ArrayList<>();
@@ -39,7 +39,7 @@ final class RuleTable {
                     .filter(rule -> remaining.values().stream()
                             .noneMatch(other -> other.before().contains(rule.code())))
                     .findFirst()
-                    .orElseThrow(() -> new IllegalStateException("circle of precedence among " + remaining.keySet()));
+                    .orElseThrow(() -> new IllegalStateException("the rule precedence has a cycle among " + remaining.keySet()));
             remaining.remove(next.code());
             ordered.add(next);
         }

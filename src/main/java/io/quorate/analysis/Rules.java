@@ -140,7 +140,7 @@ final class Rules {
                         .before(others)
                         .when(primary(f -> !f.isValid() && someReplicasReachable(f) && noneReplicates(f)))
                         .describe(f -> "The primary is unreachable, " + describeAlsoUnreachable(f)
-                                + "; of the others none replicates"));
+                                + "; no reachable replica is replicating"));
     }
 
     private static List<Rule> unreachablePrimary() {
@@ -210,8 +210,8 @@ final class Rules {
                                 && !f.missingPrimarySettings().isEmpty()))
                         .describe(f -> "The primary has restarted and accepts writes, but "
                                 + String.join(" and ", f.missingPrimarySettings())
-                                + "; set-writeable restores that, and removing the tag " + PrimaryRole.TAG
-                                + " accepts it"),
+                                + "; run set-writeable to restore these settings, or remove the tag " + PrimaryRole.TAG
+                                + " to accept the current ones"),
                 rule(PRIMARY_SINGLE_REPLICA_NOT_REPLICATING)
                         .before(others)
                         .when(primary(
@@ -232,7 +232,7 @@ final class Rules {
                         .when(primary(f ->
                                 f.isValid() && hasSeveralReplicas(f) && someReplicasReachable(f) && noneReplicates(f)))
                         .describe(f -> "The primary is reachable; " + describeUnreachableReplicas(f)
-                                + " not, and none of the others replicates"));
+                                + " unreachable, and no reachable replica is replicating"));
     }
 
     // ---- co-primaries: if none of these rules matches, those for intermediate sources apply
@@ -253,7 +253,7 @@ final class Rules {
                         .when(outsideGroup(
                                 f -> f.isCoPrimary() && !f.isValid() && someReplicasReachable(f) && noneReplicates(f)))
                         .describe(f -> "A co-primary is unreachable, " + describeAlsoUnreachable(f)
-                                + "; of the others none replicates"),
+                                + "; no reachable replica is replicating"),
                 rule(UNREACHABLE_CO_PRIMARY)
                         .before(others)
                         .when(outsideGroup(
@@ -290,7 +290,7 @@ final class Rules {
                         .before(OWN_CHANNEL)
                         .when(intermediate(f -> !f.isValid() && someReplicasReachable(f) && noneReplicates(f)))
                         .describe(f -> "An intermediate source is unreachable, " + describeAlsoUnreachable(f)
-                                + "; of the others none replicates"),
+                                + "; no reachable replica is replicating"),
                 rule(DEAD_INTERMEDIATE_SOURCE_AND_REPLICAS)
                         .before(OWN_CHANNEL)
                         .when(intermediate(f -> !f.isValid() && hasReplicas(f) && noReplicaReachable(f)))
@@ -328,7 +328,7 @@ final class Rules {
                         .describe(f -> "An intermediate source is reachable; " + describeIdleReplicas(f)));
     }
 
-    // ---- a server's own channel, and replication groups
+    // ---- problems of a server as a replica, and replication groups
 
     private static List<Rule> ownChannel() {
         return List.of(
@@ -359,7 +359,7 @@ final class Rules {
                         .before(STUCK_REPLICA)
                         .when(outsideGroup(Facts::awaitsSemiSyncAsReplica))
                         .describe(f -> "A replica's applier waits for semi-sync acknowledgements: "
-                                + describeSemiSync(f) + "; disable-semi-sync-master releases it"),
+                                + describeSemiSync(f) + "; run disable-semi-sync-master to unblock the applier"),
                 rule(FIRST_TIER_REPLICA_FAILING_TO_CONNECT_TO_PRIMARY)
                         .before(INCOMPLETE_REPLICA, REPLICA_AWAITS_SEMI_SYNC, STUCK_REPLICA, REFUSES_CLIENTS)
                         .when(outsideGroup(f -> f.depth() == 1 && f.isFailingToConnect()))
@@ -429,19 +429,19 @@ final class Rules {
     }
 
     /**
-     * Describes replicas of which none replicates. Unreachable replicas are described only as unreachable, because the
+     * Describes the replicas when none is replicating. Unreachable replicas are described only as unreachable, because the
      * state of their threads is unknown.
      */
     private static String describeIdleReplicas(Facts f) {
         if (noReplicaReachable(f)) {
-            return hasOneReplica(f) ? "its only replica is not" : "none of its replicas is";
+            return hasOneReplica(f) ? "its only replica is unreachable" : "all its replicas are unreachable";
         }
         if (hasOneReplica(f)) {
             return "its only replica does not replicate";
         }
         return allReplicasReachable(f)
                 ? "none of its replicas replicates"
-                : describeUnreachableReplicas(f) + " not, and none of the others replicates";
+                : describeUnreachableReplicas(f) + " unreachable, and no reachable replica is replicating";
     }
 
     private static int unreachableReplicaCount(Facts f) {

@@ -27,7 +27,7 @@ record SourceHistory(
         Map<InstanceKey, Outages> failed = new HashMap<>();
         for (Member member : topology.members()) {
             Outages.after(outagesOf(member.key()), member.observation())
-                    .ifPresent(next -> failed.put(member.key(), next));
+                    .ifPresent(memberOutages -> failed.put(member.key(), memberOutages));
         }
         Map<InstanceKey, ForcedReconnect> activeReconnects = new HashMap<>(reconnects);
         activeReconnects.values().removeIf(reconnect -> isObsolete(reconnect, topology));

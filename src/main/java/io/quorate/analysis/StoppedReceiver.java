@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Why a replica's I/O thread is stopped. The connection error alone does not tell: the error remains both when the
+ * Why a replica's I/O thread is stopped. The connection error alone does not show why: the error remains both when the
  * thread has used up its retries and when an operator stops the thread.
  */
 public enum StoppedReceiver {

@@ -52,7 +52,7 @@ public final class WaitingReplicas {
         return actions;
     }
 
-    /** The minimum interval between reconnects; empty if the replica is not to be reconnected. */
+    /** The minimum interval between reconnects; empty if the replica should not be reconnected. */
     private static Optional<Duration> interval(Member replica, Member source, AnalysisMemory memory, Instant now) {
         Optional<Outages> outages = memory.sources().outagesOf(source.key());
         Optional<Outages> recentOutage =

@@ -43,7 +43,7 @@ public final class Json {
             }
             return out.toByteArray();
         } catch (IOException e) {
-            throw new UncheckedIOException("writing JSON to memory", e);
+            throw new UncheckedIOException("could not write JSON to memory", e);
         }
     }
 

@@ -26,7 +26,7 @@ public final class ClientMain {
         Runtime.getRuntime().halt(code);
     }
 
-    /** The same version as the server's, or {@code dev} if the classes do not come from a jar. */
+    /** The text for {@code --version}. The version is {@code dev} if the classes do not come from a jar. */
     private static String version() {
         String version = ClientMain.class.getPackage().getImplementationVersion();
         return "quorate-client " + (version == null ? "dev" : version) + " (Java "

@@ -6,8 +6,8 @@ import java.util.List;
  * One line of {@code commands.txt}.
  *
  * @param names the main name, followed by its synonyms
- * @param legacyFormat the output format with {@code -c}
- * @param format the text output format of the subcommand
+ * @param legacyFormat the output format when the command is given with {@code -c}
+ * @param format the text output format when the command is given as a subcommand
  */
 record Command(
         List<String> names,
@@ -24,9 +24,9 @@ record Command(
      *
      * <ul>
      *   <li>{@code READ} changes nothing.
-     *   <li>{@code NOTE} changes only Quorate's replicated metadata, and is safe to retry.
+     *   <li>{@code METADATA} changes only Quorate's replicated metadata, and is safe to retry.
      *   <li>{@code OPERATION} performs an action, and is never retried.
-     *   <li>{@code HERE} is implemented in the client.
+     *   <li>{@code LOCAL} is implemented in the client.
      * </ul>
      */
     enum Kind {

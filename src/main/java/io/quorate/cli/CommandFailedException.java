@@ -1,6 +1,6 @@
 package io.quorate.cli;
 
-/** The command cannot produce its result, for example because the node knows no leader. */
+/** The command cannot produce its result, for example because the queried node does not know the leader. */
 final class CommandFailedException extends RuntimeException {
 
     private static final long serialVersionUID = 1;

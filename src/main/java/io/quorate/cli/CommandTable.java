@@ -123,7 +123,7 @@ final class CommandTable {
 
     String unknownCommandMessage(String name) {
         if (removedCommands.containsKey(name)) {
-            return name + " is not offered: " + removedCommands.get(name);
+            return name + " is not supported: " + removedCommands.get(name);
         }
         List<String> similar = similarTo(name);
         return "There is no command " + name

@@ -9,9 +9,9 @@ final class Completion {
     private static final String BASH = """
         # %1$s: source this file, or write it to /etc/bash_completion.d/%1$s
         _quorate_client() {
-          # What was typed, split at blanks: bash itself splits at colons too, and servers have them.
+          # Split the line at spaces only. Bash also splits at colons, which occur in host:port.
           local -a typed
-          # Without -r, so that a name with escaped characters is one word. Nothing is expanded.
+          # Omit -r, so that a name with escaped characters stays one word. read expands nothing.
           read -a typed <<<"${COMP_LINE:0:COMP_POINT}"
           [[ ${COMP_LINE:0:COMP_POINT} != *[[:space:]] ]] || typed+=('')
           local last=$((${#typed[@]} - 1)) command='' i
@@ -45,7 +45,8 @@ final class Completion {
               fi ;;
           esac
           mapfile -t COMPREPLY < <(compgen -W "$words" -- "$current")
-          # Names come from the server. compgen -W would run commands in them, and bash inserts completions unquoted.
+          # Names from the server are untrusted. Avoid compgen -W, which would run commands embedded in them,
+          # and quote each name, because bash inserts completions unquoted.
           if [[ -n $listing ]]; then
             while IFS= read -r name; do
               if [[ -n $name && $name == "$current"* ]]; then
@@ -54,7 +55,7 @@ final class Completion {
               fi
             done < <("$1" "$listing" --output text --timeout 1 2>/dev/null | sed $'s/,/\\\\\\n/')
           fi
-          # Only what stands behind the last colon is replaced.
+          # Bash replaces only the text after the last colon, so remove the prefix from each completion.
           if [[ $current == *:* && $COMP_WORDBREAKS == *:* ]]; then
             COMPREPLY=("${COMPREPLY[@]#"${current%%:*}:"}")
           fi
@@ -64,7 +65,7 @@ final class Completion {
 
     private static final String ZSH = """
         #compdef %1$s
-        # %1$s: write this to a file _%1$s in a folder of $fpath
+        # %1$s: save this script as _%1$s in a directory listed in $fpath
         _quorate_client() {
           local -a commands
           commands=(

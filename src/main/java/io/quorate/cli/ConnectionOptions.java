@@ -54,7 +54,7 @@ final class ConnectionOptions {
         if (header.isPresent()) {
             int colon = header.get().indexOf(':');
             if (colon <= 0) {
-                throw new UsageError("-e: expected HEADER:VALUE, as X-Forwarded-User:me");
+                throw new UsageError("-e: expected HEADER:VALUE, such as X-Forwarded-User:me");
             }
             settings = settings.with(Credentials.header(
                     header.get().substring(0, colon), header.get().substring(colon + 1)));

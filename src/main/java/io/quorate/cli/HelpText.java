@@ -34,7 +34,7 @@ final class HelpText {
     private List<String> overview() {
         List<String> lines = new ArrayList<>();
         if (isServer()) {
-            lines.add("Usage: " + program + " -c COMMAND [OPTIONS]      as orchestrator -c; see also: " + program
+            lines.add("Usage: " + program + " -c COMMAND [OPTIONS]      same syntax as orchestrator -c; see also: " + program
                     + " help");
         } else {
             lines.add("Usage: " + program + " COMMAND [VALUES] [OPTIONS]      interactive use");

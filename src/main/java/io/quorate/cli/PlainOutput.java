@@ -13,6 +13,10 @@ import java.util.regex.PatternSyntaxException;
 /** Prints responses in the text formats that {@code commands.txt} names. Scripts parse this output. */
 final class PlainOutput {
 
+    // The values of ReplicationSQLThreadState and ReplicationIOThreadState.
+    private static final int THREAD_STOPPED = 0;
+    private static final int THREAD_RUNNING = 1;
+    
     private PlainOutput() {}
 
     /**
@@ -40,14 +44,15 @@ final class PlainOutput {
                 value.path("MasterKey").path("Hostname").asText().isEmpty()
                         ? List.of()
                         : List.of(key(value.path("MasterKey")));
+            // The message holds the binlog coordinates, and the value holds the text of the entry.
             case "place-and-text" -> List.of(answer.message() + ":" + value.asText());
             case "acknowledged" ->
                 List.of(answer.message().replaceAll("\\D*(\\d+).*", "$1") + " recoveries acknowledged");
             case "sentence" -> List.of("OK: " + answer.message());
             case "successor" -> List.of(key(value.path("SuccessorKey")));
             case "if-true" -> answer.message().contains("true") ? List.of(key(value)) : List.of();
-            case "if-replicating" -> areBothThreadsIn(value, 1) ? List.of(key(value)) : List.of();
-            case "if-stopped" -> areBothThreadsIn(value, 0) ? List.of(key(value)) : List.of();
+            case "if-replicating" -> areBothThreadsIn(value, THREAD_RUNNING) ? List.of(key(value)) : List.of();
+            case "if-stopped" -> areBothThreadsIn(value, THREAD_STOPPED) ? List.of(key(value)) : List.of();
             default -> listLines(format, value, pattern);
         };
     }
@@ -57,7 +62,7 @@ final class PlainOutput {
             // Some of orchestrator's endpoints return a single key instead of a list.
             case "keys" -> value.isObject() ? List.of(key(value)) : keys(value, any -> true);
             case "broken-keys" -> keys(value, PlainOutput::isBroken);
-            case "running-keys" -> keys(value, server -> areBothThreadsIn(server, 1));
+            case "running-keys" -> keys(value, server -> areBothThreadsIn(server, THREAD_RUNNING));
             case "lost-keys" ->
                 keys(value, server -> server.path("DowntimeReason").asText().equals("lost-in-recovery"));
             case "matching-keys" -> keys(value, matching(pattern));
@@ -150,7 +155,7 @@ final class PlainOutput {
                 mapElements(
                         value.path("AvailableNodes"),
                         node -> node.path("Hostname").asText());
-            default -> throw new IllegalStateException("commands.txt: nothing prints " + format);
+            default -> throw new IllegalStateException("commands.txt names an unknown output format: " + format);
         };
     }
 
@@ -206,7 +211,7 @@ final class PlainOutput {
 
     private static List<String> leader(JsonNode value) {
         if (value.asText().isEmpty()) {
-            throw new CommandFailedException("Cannot determine the leader: the node that was asked knows none");
+            throw new CommandFailedException("Cannot determine the leader: the queried node does not know of any leader");
         }
         return text(value);
     }
@@ -219,7 +224,7 @@ final class PlainOutput {
     private static boolean isBroken(JsonNode server) {
         boolean hasError = !server.path("LastSQLError").asText().isEmpty()
                 || !server.path("LastIOError").asText().isEmpty();
-        return hasError && !areBothThreadsIn(server, 1);
+        return hasError && !areBothThreadsIn(server, THREAD_RUNNING);
     }
 
     private static Predicate<JsonNode> matching(String pattern) {

@@ -32,11 +32,11 @@ final class PlanText {
         }
         if (!plan.path("Tree").asText().isEmpty()) {
             lines.add("");
-            lines.add("Afterwards");
+            lines.add("Resulting topology");
             plan.path("Tree").asText().lines().forEach(line -> lines.add("  " + line));
         }
         for (JsonNode skipped : plan.path("Left")) {
-            lines.add("  " + PlainOutput.key(skipped.path("Key")) + " stays: "
+            lines.add("  " + PlainOutput.key(skipped.path("Key")) + " is not moved: "
                     + skipped.path("Reason").asText());
         }
         for (JsonNode risk : plan.path("Risks")) {

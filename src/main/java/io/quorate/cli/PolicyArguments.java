@@ -43,7 +43,7 @@ final class PolicyArguments {
     private static void set(ObjectNode settings, String argument) {
         int equals = argument.indexOf('=');
         if (equals <= 0 || equals == argument.length() - 1) {
-            throw new UsageError("policy: '" + argument + "' is not NAME=VALUE; unset NAME removes a setting");
+            throw new UsageError("policy: '" + argument + "' is not NAME=VALUE; to remove a setting, use unset NAME");
         }
         settings.put(argument.substring(0, equals), argument.substring(equals + 1));
     }

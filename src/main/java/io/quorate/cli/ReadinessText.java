@@ -12,6 +12,7 @@ import java.util.Locale;
 final class ReadinessText {
 
     private static final int STATE_WIDTH = 11;
+    private static final String REMEDY_LABEL = "do: ";
     private static final String NO_CLUSTERS = "no cluster is known yet";
 
     private final Style style;
@@ -21,7 +22,7 @@ final class ReadinessText {
     }
 
     /**
-     * Whether every cluster in the answer is ready to fail over, or is left alone because of a downtime. The result
+     * Whether every cluster in the response is ready to fail over, or is excluded because of a downtime. The result
      * determines the exit code, which monitoring systems check.
      */
     static boolean isReady(JsonNode answer) {
@@ -106,7 +107,7 @@ final class ReadinessText {
                 + style.paint(cluster.path("alias").asText(), Tone.BOLD));
         lines.addAll(Paragraph.lines(indent, cluster.path("sentence").asText()));
         if (!cluster.path("remedy").isNull()) {
-            lines.addAll(Paragraph.lines(indent + "do: ", cluster.path("remedy").asText()));
+            lines.addAll(Paragraph.lines(indent + REMEDY_LABEL, cluster.path("remedy").asText()));
         }
         cluster.path("warnings")
                 .forEach(warning -> lines.addAll(Paragraph.lines(
@@ -116,7 +117,7 @@ final class ReadinessText {
     private void addDetails(List<String> lines, JsonNode answer) {
         RecoveryForecastText forecasts = new RecoveryForecastText(style);
         lines.addAll(Paragraph.lines(
-                "would be lost: ", answer.path("summary").path("risk").asText()));
+                "data at risk: ", answer.path("summary").path("risk").asText()));
         JsonNode stall = answer.path("summary").path("stall");
         if (stall.isObject()) {
             lines.addAll(Paragraph.lines(

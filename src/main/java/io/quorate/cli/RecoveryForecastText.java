@@ -29,7 +29,7 @@ final class RecoveryForecastText {
         boolean isRepaired = forecast.path("isRepaired").asBoolean();
         // An unreachable server without replicas is diagnosed as "no problem", which would be misleading here.
         String diagnosed = forecast.path("code").asText();
-        String code = diagnosed.equals("no_problem") ? "no answer" : diagnosed.replace('_', ' ');
+        String code = diagnosed.equals("no_problem") ? "unreachable" : diagnosed.replace('_', ' ');
         JsonNode failedCheck = failedCheck(forecast);
         String negation = isRepaired ? "" : failedCheck.path("result").asText().equals("fail") ? "NOT " : "not yet ";
         String reason = isRepaired ? "" : ": " + failedCheck.path("seen").asText();
@@ -90,7 +90,7 @@ final class RecoveryForecastText {
         }
         if (!check.path("remedy").isNull()) {
             lines.addAll(
-                    Paragraph.lines(indent + "do     ", check.path("remedy").asText()));
+                    Paragraph.lines(indent + "remedy ", check.path("remedy").asText()));
         }
     }
 
@@ -110,7 +110,7 @@ final class RecoveryForecastText {
             candidate.path("reasons").forEach(reason -> reasons.add(reason.asText()));
             String verdict = candidate.path("isChosen").asBoolean()
                     ? "promoted: "
-                    : candidate.path("isBarred").asBoolean() ? "barred: " : "not needed: ";
+                    : candidate.path("isBarred").asBoolean() ? "not eligible: " : "not needed: ";
             lines.addAll(Paragraph.lines(
                     "  " + candidate.path("instance").asText() + "  ", verdict + String.join("; ", reasons)));
         }

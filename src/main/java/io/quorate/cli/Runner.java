@@ -107,7 +107,7 @@ final class Runner {
         Optional<String> cluster = commandArguments.namedCluster();
         if (cluster.isPresent() && !top.open(cluster.get())) {
             throw new CommandFailedException(
-                    "No cluster has the alias, ID or member '" + cluster.get() + "'; top without a name lists all");
+                    "No cluster has the alias, ID or member '" + cluster.get() + "'; run top without an argument to list all clusters");
         }
         if (commandArguments.has(Option.ONCE) || !terminal.isFullScreenCapable()) {
             return print(top.plainFrame());
@@ -162,7 +162,7 @@ final class Runner {
             return Optional.of(PlainOutput.singleLineJson(details));
         }
         return details.path("UID").isTextual()
-                ? Optional.of("What was done: " + commandArguments.environment().program() + " recovery-steps "
+                ? Optional.of("To list the steps that ran: " + commandArguments.environment().program() + " recovery-steps "
                         + details.path("Id").asText())
                 : Optional.empty();
     }
@@ -275,8 +275,8 @@ final class Runner {
         if (value.isArray() && value.isEmpty()) {
             return List.of(style.paint("none", Style.Tone.FAINT));
         }
-        // Show a single server as a table only for a read. The response to a change also contains the server, but then
-        // only its name is printed.
+        // Show a single server as a table only for a read-only command. Other commands also return the server,
+        // but print only its name.
         JsonNode shown = command.kind() == Command.Kind.READ && format.equals("key")
                 ? JsonNodeFactory.instance.arrayNode().add(value)
                 : value;
@@ -294,6 +294,7 @@ final class Runner {
                     .toList();
         }
         Answer answer = escaped(raw);
+        // The format "asked" prints the server that was given on the command line.
         if (format.equals("asked")) {
             return List.of(commandArguments.instance().map(Object::toString).orElse(""));
         }
@@ -382,7 +383,7 @@ final class Runner {
 
     private static Answer hostname(Answer status, JsonNode leader) {
         if (leader.asText().isEmpty()) {
-            throw new CommandFailedException("Cannot determine the leader: the node that was asked knows none");
+            throw new CommandFailedException("Cannot determine the leader: the queried node does not know of any leader");
         }
         return new Answer(status.value().path("Hostname"));
     }

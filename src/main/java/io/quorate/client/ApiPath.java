@@ -2,7 +2,7 @@ package io.quorate.client;
 
 import java.nio.charset.StandardCharsets;
 
-/** Builds API paths. Each element is percent-encoded, so that no text can spill into another element. */
+/** Builds API paths. Each element is percent-encoded, so a slash in an element cannot start a new segment. */
 public final class ApiPath {
 
     private static final String HEX = "0123456789ABCDEF";

@@ -27,7 +27,7 @@ public record Call(String method, String path, Repeat repeat, Optional<String> i
         return new Call("GET", path, Repeat.READ, Optional.empty(), Optional.empty());
     }
 
-    /** A change of the nodes' replicated state, such as a downtime, tag, candidate or acknowledgement. */
+    /** Creates a request that changes metadata, such as a downtime, tag, promotion rule or acknowledgement. */
     public static Call note(String path) {
         return new Call("POST", path, Repeat.UNDER_ITS_ID, newId(), Optional.empty());
     }

@@ -34,7 +34,7 @@ public record ClientSettings(
         endpoints = List.copyOf(endpoints);
         credentials = List.copyOf(credentials);
         if (endpoints.isEmpty()) {
-            throw new IllegalArgumentException("endpoints: none; give at least one, as http://127.0.0.1:3000");
+            throw new IllegalArgumentException("at least one endpoint is required, such as http://127.0.0.1:3000");
         }
     }
 

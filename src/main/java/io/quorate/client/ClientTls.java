@@ -29,7 +29,7 @@ public final class ClientTls {
 
     private static final String KEY_BEGIN = "-----BEGIN PRIVATE KEY-----";
     private static final String KEY_END = "-----END PRIVATE KEY-----";
-    private static final String ENTRY_ALIAS = "inside";
+    private static final String ENTRY_ALIAS = "entry";
 
     private ClientTls() {}
 
@@ -133,7 +133,7 @@ public final class ClientTls {
         int end = text.indexOf(KEY_END);
         if (begin < 0 || end < begin) {
             throw new IOException(
-                    file + " holds no PKCS#8 key; make one with: openssl pkcs8 -topk8 -nocrypt -in " + file);
+                    file + " contains no PKCS#8 key; convert the key with: openssl pkcs8 -topk8 -nocrypt -in " + file);
         }
         byte[] encoded = Base64.getMimeDecoder().decode(text.substring(begin + KEY_BEGIN.length(), end));
         for (String algorithm : List.of("RSA", "EC", "Ed25519")) {
@@ -143,6 +143,6 @@ public final class ClientTls {
                 // Try the next algorithm.
             }
         }
-        throw new IOException(file + " holds a key that is neither RSA, EC nor Ed25519");
+        throw new IOException(file + " does not contain an RSA, EC or Ed25519 key");
     }
 }

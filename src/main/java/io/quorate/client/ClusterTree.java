@@ -64,8 +64,8 @@ public record ClusterTree(
      * @param isReplicating empty if the server is not a replica, such as a Group Replication member
      * @param groupState the Group Replication state, such as {@code ONLINE}; empty if the server is in no group
      * @param error the replication error
-     * @param downtime owner and reason
-     * @param maintenance owner and reason
+     * @param downtime the owner and reason of the server's downtime, if any
+     * @param maintenance the owner and reason of the server's maintenance, if any
      */
     public record Member(
             String key,

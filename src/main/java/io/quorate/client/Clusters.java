@@ -3,7 +3,7 @@ package io.quorate.client;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Requests about clusters. A hint is a cluster's name or alias, or {@code host:port} of one of its servers. */
+/** Requests about clusters. A cluster hint is a cluster's name or alias, or {@code host:port} of one member. */
 public final class Clusters {
 
     private final QuorateClient client;

@@ -52,7 +52,7 @@ final class JdkExchange implements Exchange {
             return CompletableFuture.failedFuture(new NotSent(TransportFailure.sentence(failure), failure));
         }
         if (failure instanceof HttpTimeoutException) {
-            SocketTimeoutException timeout = new SocketTimeoutException("no answer in time");
+            SocketTimeoutException timeout = new SocketTimeoutException("timed out waiting for the response");
             timeout.initCause(failure);
             return CompletableFuture.failedFuture(timeout);
         }

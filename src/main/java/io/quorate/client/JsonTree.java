@@ -32,11 +32,11 @@ public final class JsonTree {
     public static JsonNode parse(String text) throws IOException {
         try (JsonParser parser = FACTORY.createParser(text)) {
             if (parser.nextToken() == null) {
-                throw new IOException("an empty answer");
+                throw new IOException("the JSON text is empty");
             }
             JsonNode tree = node(parser);
             if (parser.nextToken() != null) {
-                throw new IOException("more than one JSON value");
+                throw new IOException("the text contains more than one JSON value");
             }
             return tree;
         }
@@ -102,7 +102,7 @@ public final class JsonTree {
             }
             write(json, tree);
         } catch (IOException e) {
-            throw new UncheckedIOException("writing JSON to memory", e);
+            throw new UncheckedIOException("cannot write JSON to a string", e);
         }
         return text.toString();
     }

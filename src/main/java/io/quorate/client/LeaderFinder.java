@@ -67,7 +67,7 @@ final class LeaderFinder {
             }));
         }
         CompletableFuture<URI> none = CompletableFuture.allOf(requests.toArray(new CompletableFuture<?>[0]))
-                .thenCompose(all -> first.isDone() ? first : CompletableFuture.failedFuture(new IOException("none")));
+                .thenCompose(all -> first.isDone() ? first : CompletableFuture.failedFuture(new IOException("no endpoint returned 200")));
         return first.applyToEither(none, endpoint -> endpoint);
     }
 

@@ -88,18 +88,18 @@ sealed interface Outcome {
     private static Outcome ofText(Call call, URI endpoint, Exchange.Reply reply) {
         String description = displayAddress(endpoint) + " answers " + reply.status();
         return switch (reply.status()) {
-            case 404 -> new Failed(new Unexpected(description + ": it does not know " + call.path(), 404), false);
+            case 404 -> new Failed(new Unexpected(description + ": unknown API path " + call.path(), 404), false);
             case 503 -> new Failed(new NoLeader(description), true);
             case 502, 504 -> ofLostConnection(call, description, Optional.empty());
             default ->
                 new Failed(
-                        new Unexpected(description + " and no JSON: " + beginning(reply.body()), reply.status()),
+                        new Unexpected(description + " with a body that is not JSON: " + beginning(reply.body()), reply.status()),
                         false);
         };
     }
 
     private static String beginning(String text) {
-        String line = text.strip().lines().findFirst().orElse("(nothing)");
+        String line = text.strip().lines().findFirst().orElse("(empty body)");
         return line.length() > 80 ? line.substring(0, 80) + " …" : line;
     }
 

@@ -9,7 +9,7 @@ import java.util.Optional;
  * Whether a cluster would survive the failure of its primary.
  *
  * @param state {@code ready}, {@code not_ready}, {@code undecided}, or {@code left_alone} if an operator has excluded
- *     the cluster from automatic recovery, or it is a lone downtimed server
+ *     the cluster from automatic recovery, or the cluster is a single downtimed server
  * @param sentence names the successor, or the reason why there would be none
  * @param remedy what the operator should do; empty if there is nothing to do
  * @param primary empty if no primary is known

@@ -19,20 +19,20 @@ public record ServerKey(String host, int port) implements Comparable<ServerKey> 
         if (whole.startsWith("[") && bracket > 0) {
             String rest = whole.substring(bracket + 1);
             return new ServerKey(
-                    whole.substring(1, bracket), rest.startsWith(":") ? port(text, rest.substring(1)) : defaultPort);
+                    whole.substring(1, bracket), rest.startsWith(":") ? parsePort(text, rest.substring(1)) : defaultPort);
         }
         int first = whole.indexOf(':');
         if (first < 0 || first != whole.lastIndexOf(':')) {
             return new ServerKey(whole, defaultPort);
         }
-        return new ServerKey(whole.substring(0, first), port(text, whole.substring(first + 1)));
+        return new ServerKey(whole.substring(0, first), parsePort(text, whole.substring(first + 1)));
     }
 
     public static ServerKey parse(String text) {
         return parse(text, DEFAULT_PORT);
     }
 
-    private static int port(String whole, String text) {
+    private static int parsePort(String whole, String text) {
         try {
             int port = Integer.parseInt(text);
             if (port > 0 && port < 65_536) {

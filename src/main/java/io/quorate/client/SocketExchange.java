@@ -130,7 +130,7 @@ final class SocketExchange implements Exchange {
         try {
             return SSLContext.getDefault();
         } catch (NoSuchAlgorithmException e) {
-            throw new IOException("the JDK's own certificates cannot be read: " + e.getMessage(), e);
+            throw new IOException("the JDK's default trust store cannot be loaded: " + e.getMessage(), e);
         }
     }
 

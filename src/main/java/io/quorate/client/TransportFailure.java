@@ -12,14 +12,14 @@ public final class TransportFailure {
     public static String sentence(Throwable failure) {
         if (failure instanceof SSLException
                 && String.valueOf(failure.getMessage()).contains("PKIX path building")) {
-            return "its certificate has no certification path to an authority that is trusted here (QUORATE_CA)";
+            return "the node's certificate has no certification path to a trusted CA (see QUORATE_CA)";
         }
         String message = String.valueOf(failure.getMessage());
         if (message.contains("header parser received no bytes")) {
-            return "it ended the connection without an answer; if it speaks TLS, its address begins with https://";
+            return "the node closed the connection without a response; if it uses TLS, connect with https://";
         }
         if (message.contains("Unsupported or unrecognized SSL message")) {
-            return "it does not speak TLS; its address begins with http://";
+            return "the node does not use TLS; connect with http://";
         }
         if (failure.getMessage() != null && !failure.getMessage().isBlank()) {
             return failure.getMessage();

@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Explains why a cluster is, or is not, being recovered. The document also contains the last recovery and its steps.
+ * Explains why a cluster is, or is not, being recovered. The JSON in {@code document} also contains the last
+ * recovery and its steps.
  *
  * @param remarks the most important facts, one sentence each, such as a recent failover, a read-only primary or an
  *     unreachable server

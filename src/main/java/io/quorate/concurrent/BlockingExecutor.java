@@ -46,7 +46,7 @@ public final class BlockingExecutor extends ExecutorServiceConfigurator {
         try {
             return (ExecutorService) handle.invokeExact();
         } catch (Throwable e) {
-            throw new IllegalStateException("cannot make an executor of virtual threads", e);
+            throw new IllegalStateException("cannot create a virtual-thread executor", e);
         }
     }
 

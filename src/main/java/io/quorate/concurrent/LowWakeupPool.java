@@ -59,14 +59,14 @@ final class LowWakeupPool extends AbstractExecutorService {
     @Override
     public void execute(Runnable task) {
         if (isShuttingDown) {
-            throw new RejectedExecutionException("the pool has ended");
+            throw new RejectedExecutionException("the thread pool has been shut down");
         }
         tasks.add(task);
         if (CURRENT_POOL.get() != this) {
             wake();
         }
         if (isShuttingDown && tasks.remove(task)) {
-            throw new RejectedExecutionException("the pool has ended");
+            throw new RejectedExecutionException("the thread pool has been shut down");
         }
     }
 

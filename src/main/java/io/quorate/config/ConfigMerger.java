@@ -179,9 +179,9 @@ final class ConfigMerger {
     private static String contradiction(List<Given> names) {
         String listed = names.stream()
                 .map(given -> given.key().name() + " (line " + given.location().line() + ") is "
-                        + (given.key().isSecret() ? "one secret" : quoted(given.value())))
+                        + (given.key().isSecret() ? "a secret value" : quoted(given.value())))
                 .collect(Collectors.joining(", "));
-        return listed + ": these are names of the same key; keep one of them";
+        return listed + ": these are aliases of the same key; keep only one";
     }
 
     private static String quoted(Object value) {

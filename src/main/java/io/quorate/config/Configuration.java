@@ -35,14 +35,14 @@ public final class Configuration implements Values {
         return new Configuration(Map.of(), Map.of(), Set.of());
     }
 
-    /** Returns a copy with one value changed. The result of {@code isGiven} for the key stays the same. */
+    /** Returns a copy with one value changed. The result of {@code isExplicitlySet} for the key stays the same. */
     public <T> Configuration with(Key<T> key, T value) {
         Map<String, Object> changed = new LinkedHashMap<>(values);
         changed.put(key.name(), value);
         return new Configuration(changed, locations, secretVariables);
     }
 
-    /** Returns a copy with these values, which count as given in files. */
+    /** Returns a copy with these values, which are treated as explicitly set in a file. */
     Configuration withGiven(Map<String, Object> added, Map<String, ConfigLocation> addedLocations) {
 
         Map<String, Object> changed = new LinkedHashMap<>(values);
@@ -52,7 +52,7 @@ public final class Configuration implements Values {
         return new Configuration(changed, given, secretVariables);
     }
 
-    /** Returns a copy with one value that counts as given in a file. */
+    /** Returns a copy with one value, which is treated as explicitly set in a file. */
     <T> Configuration withGiven(Key<T> key, T value, ConfigLocation location) {
         return withGiven(Map.of(key.name(), value), Map.of(key.name(), location));
     }

@@ -51,8 +51,8 @@ public final class ConfigurationLoader {
     }
 
     /**
-     * Reads the files together with overlays, which are the extra files that reload requests have named. The entries in
-     * {@code below} have a lower precedence than the files, and those in {@code above} a higher precedence.
+     * Reads the files together with overlays, which are the extra files that reload requests have named. The files override
+     * {@code earlierOverlays}, and {@code newOverlays} override the files.
      */
     LoadResult load(List<SourceFile> below, List<Path> files, List<SourceFile> above) {
         Findings findings = new Findings(files);

@@ -97,8 +97,8 @@ final class CredentialsFile {
         String withoutComment = value.replaceFirst("(^|\\s+)[#;].*", "");
         if (withoutComment.matches(".*[#;\"\\\\].*")) {
             throw new Unusable("line " + number + ": a " + name
-                    + " with one of # ; \" \\ in it must be in double quotes, where \\\" and \\\\ stand for \" and"
-                    + " \\");
+                    + " that contains #, ;, \" or \\ must be in double quotes;"
+                    + " inside the quotes, escape \" and \\ with a backslash");
         }
         return withoutComment;
     }

@@ -26,13 +26,13 @@ final class DatabaseChecks {
                 checks.error(
                         BackendKeys.BACKEND_DB,
                         "BackendDB is \"" + c.get(BackendKeys.BACKEND_DB)
-                                + "\"; expected \"sqlite\" (a file, nothing to install)" + " or \"mysql\"");
+                                + "\"; expected \"sqlite\" (an embedded database)" + " or \"mysql\"");
         }
         if (WriteProbeTable.parse(c.get(TopologyKeys.WRITE_PROBE_TABLE)).isEmpty()) {
             checks.error(
                     TopologyKeys.WRITE_PROBE_TABLE,
                     "WriteProbeTable is \"" + c.get(TopologyKeys.WRITE_PROBE_TABLE)
-                            + "\"; expected schema and table of letters, digits, _ and $, such as"
+                            + "\"; expected schema.table using only letters, digits, _ and $, such as"
                             + " \"quorate.write_probe\"");
         }
         requireBoth(
@@ -48,7 +48,7 @@ final class DatabaseChecks {
         if (c.get(key).isEmpty() != c.get(certificate).isEmpty()) {
             checks.error(
                     c.get(key).isEmpty() ? key : certificate,
-                    "of " + key + " and " + certificate + " only one is set; a client certificate needs both",
+                    "only one of " + key + " and " + certificate + " is set; a client certificate needs both",
                     key,
                     certificate);
         }

@@ -85,7 +85,7 @@ final class HookChecks {
                 Duration.ofSeconds(1),
                 new HookSettings.ConfiguredSecrets(Set.of(), List.of()),
                 file -> {
-                    throw new IllegalStateException("not read: " + file);
+                    throw new IllegalStateException("Internal error: the hook check must not read the CA file " + file);
                 });
         return settings.findings().stream()
                 .filter(finding -> finding.startsWith(point.key()))
@@ -103,7 +103,7 @@ final class HookChecks {
         if (!webhook.headers().isEmpty()
                 && "http".equalsIgnoreCase(webhook.uri().getScheme())) {
             reporter.warn(key + " hook " + position
-                    + ": its headers are sent without encryption; use https:// if one is" + " secret");
+                    + ": its headers are sent without encryption; use https:// if any header is secret");
         }
         Optional<Path> missing = webhook.caFile().filter(file -> !Files.isReadable(file));
         missing.ifPresent(

@@ -226,7 +226,7 @@ final class HookReader {
         private Optional<String> word(String field, String... words) {
             Optional<String> given = text(field, Rule.STRICT);
             if (given.isPresent() && !List.of(words).contains(given.get())) {
-                error("has the \"" + field + "\" \"" + given.get() + "\"; expected one of "
+                error("has \"" + field + "\" set to \"" + given.get() + "\"; expected one of "
                         + Arrays.stream(words).map(w -> '"' + w + '"').collect(Collectors.joining(", ")));
                 return Optional.empty();
             }
@@ -239,7 +239,7 @@ final class HookReader {
                 return Optional.empty();
             }
             if (!given.isNumber() || given.doubleValue() < min || given.doubleValue() > max) {
-                error("has the \"%s\" %s; expected a number from %s to %s"
+                error("has \"%s\" set to %s; expected a number from %s to %s"
                         .formatted(field, given, plain(min), plain(max)));
                 return Optional.empty();
             }
@@ -253,7 +253,7 @@ final class HookReader {
         private Optional<Integer> integer(String field, int max) {
             Optional<Double> given = number(field, 1, max);
             if (given.isPresent() && given.get() != Math.rint(given.get())) {
-                error("has the \"" + field + "\" " + given.get() + "; expected a whole number");
+                error("has \"" + field + "\" set to " + given.get() + "; expected a whole number");
                 return Optional.empty();
             }
             return given.map(Double::intValue);
@@ -262,7 +262,7 @@ final class HookReader {
         private boolean flag(String field) {
             JsonNode given = node.path(field);
             if (!given.isMissingNode() && !given.isBoolean()) {
-                error("has the \"" + field + "\" " + given + "; expected true or false");
+                error("has \"" + field + "\" set to " + given + "; expected true or false");
             }
             return given.asBoolean(false);
         }

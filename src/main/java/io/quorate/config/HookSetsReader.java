@@ -43,7 +43,7 @@ final class HookSetsReader {
             if (set.getValue().isObject() && !set.getKey().isBlank()) {
                 all.put(set.getKey(), set(set.getKey(), set.getValue()));
             } else {
-                error("\"" + set.getKey() + "\" must have a name and be an object of hook lists");
+                error("the hook set \"" + set.getKey() + "\" must have a non-blank name and be an object of hook lists");
             }
         }
         return hasError ? Optional.empty() : Optional.of(Collections.unmodifiableMap(all));

@@ -60,7 +60,7 @@ final class JsonSource {
         } catch (IOException e) {
             return unreadable(
                     Files.isDirectory(resolved)
-                            ? "is a directory; name a file in it"
+                            ? "is a directory; specify a file instead"
                             : "cannot be read: " + FileErrors.reason(e));
         }
     }
@@ -75,8 +75,8 @@ final class JsonSource {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
                 findings.brokenFile(
                         ConfigLocation.of(file),
-                        "a configuration file is one JSON object: it begins with { and ends with }; for defaults"
-                                + " alone write {}");
+                        "a configuration file must be one JSON object, enclosed in { and }; to use only the"
+                                + " defaults, write {}");
                 return false;
             }
             readEntries(parser);

@@ -28,7 +28,7 @@ final class MonitoringChecks {
         } else if (!address.get().isLoopback() && !c.get(HttpSecurityKeys.USE_SSL)) {
             checks.warn(
                     ProcessKeys.JMX_LISTEN_ADDRESS,
-                    "JmxListenAddress receives the password unencrypted; set UseSSL, or listen on 127.0.0.1");
+                    "JmxListenAddress exposes the JMX password unencrypted; set UseSSL, or listen on 127.0.0.1");
         }
         if (c.get(ProcessKeys.JMX_USER).isEmpty()) {
             checks.error(

@@ -20,7 +20,7 @@ final class NodeChecks {
             return;
         }
         required(RaftKeys.RAFT_DATA_DIR, "a directory, such as \"/var/lib/quorate\"", c, checks);
-        required(RaftKeys.RAFT_BIND, "the address for the other nodes, such as \"10.0.0.1:10008\"", c, checks);
+        required(RaftKeys.RAFT_BIND, "an address to listen on, such as \"10.0.0.1:10008\"", c, checks);
         tls(c, checks);
         times(c, checks);
         Optional<NodeAddress> own = address(c.get(RaftKeys.RAFT_ADVERTISE), c);
@@ -48,8 +48,8 @@ final class NodeChecks {
         } else if (!nodes.isEmpty() && !nodes.contains(own)) {
             checks.warn(
                     RaftKeys.RAFT_NODES,
-                    "RaftNodes does not list this node, " + own + " (RaftAdvertise); expected all nodes, in the same"
-                            + " spelling. If the list has this node under another name, set RaftAdvertise to that name",
+                    "RaftNodes does not list this node, " + own + " (RaftAdvertise); list every node exactly as it"
+                    + " advertises itself. If the list has this node under another name, set RaftAdvertise to that name",
                     RaftKeys.RAFT_ADVERTISE,
                     RaftKeys.RAFT_BIND);
         } else if (own.isLoopback() && nodes.stream().anyMatch(node -> !node.isLoopback())) {
@@ -88,9 +88,9 @@ final class NodeChecks {
         if (own.port() == 0 || nodes.stream().anyMatch(node -> node.port() == 0)) {
             checks.error(
                     RaftKeys.DEFAULT_RAFT_PORT,
-                    "DefaultRaftPort is 0, so that "
+                    "DefaultRaftPort is 0, so "
                             + (own.port() == 0 ? own + " (RaftAdvertise)" : RaftKeys.RAFT_NODES)
-                            + " must give ports; expected host:port",
+                            + " must include a port; expected host:port",
                     RaftKeys.RAFT_ADVERTISE,
                     RaftKeys.RAFT_NODES);
         }
@@ -106,7 +106,7 @@ final class NodeChecks {
             checks.warn(
                     RaftKeys.RAFT_NODES,
                     "RaftNodes lists " + nodes.size()
-                            + " nodes; an odd number tolerates as many failures with one node fewer");
+                            + " nodes; use an odd number, because one node fewer tolerates just as many failures");
         }
     }
 
@@ -117,7 +117,7 @@ final class NodeChecks {
             checks.error(
                     RaftKeys.RAFT_HEARTBEAT_MILLIS,
                     "RaftHeartbeatMillis is " + heartbeat + " while RaftElectionTimeoutMillis is " + election
-                            + "; expected a quarter of it at most, or 0 for a tenth",
+                            + "; expected at most a quarter of the election timeout, or 0 to use a tenth of it",
                     RaftKeys.RAFT_ELECTION_TIMEOUT_MILLIS);
         }
     }
@@ -144,8 +144,8 @@ final class NodeChecks {
                 && c.get(RecoveryKeys.FAILURE_AGREEMENT).equals("leader")) {
             checks.warn(
                     RaftKeys.PROBE_ASSIGNMENT,
-                    "ProbeAssignment is \"shared\" while FailureAgreement is \"leader\": one node's own view decides,"
-                            + " with what others tell of replicas; \"quorum\" is safer",
+                    "ProbeAssignment is \"shared\" while FailureAgreement is \"leader\", so the leader alone decides"
+                    + " on a failure, using replica probes from other nodes; \"quorum\" is safer",
                     RecoveryKeys.FAILURE_AGREEMENT);
         }
     }

@@ -73,8 +73,8 @@ public final class NodeNames {
         resolved.ifPresent(list -> findings.note(
                 c.location(RaftKeys.RAFT_NODES),
                 RaftKeys.RAFT_NODES.name(),
-                "RaftNodes is used as " + String.join(", ", list) + ", because this node advertises an IP address;"
-                        + " the other nodes must do so too"));
+                "RaftNodes is resolved to " + String.join(", ", list) + ", because this node advertises an IP address;"
+                        + " the other nodes must advertise IP addresses too"));
         return resolved.map(list -> c.with(RaftKeys.RAFT_NODES, list)).orElse(c);
     }
 

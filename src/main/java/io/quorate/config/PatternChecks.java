@@ -21,7 +21,7 @@ final class PatternChecks {
                     .filter(pattern -> !pattern.hasGroup())
                     .ifPresent(pattern -> checks.error(
                             key,
-                            key + " has no group; put the part of the host name to capture in parentheses, as in"
+                            key + " has no capture group; put the part of the host name to capture in parentheses, as in"
                                     + " \"[.]([^.]+)[.]example[.]com\""));
         }
         if (!c.get(PseudoGtidKeys.PSEUDO_GTID_PATTERN_IS_FIXED_SUBSTRING)) {

@@ -37,7 +37,7 @@ final class RecoveryChecks {
                 && c.get(RecoveryKeys.RECOVER_LOCKED_SEMI_SYNC_MASTER)) {
             checks.warn(
                     RecoveryKeys.RECOVER_LOCKED_SEMI_SYNC_MASTER,
-                    "RecoverLockedSemiSyncMaster has no effect with EnforceExactSemiSyncReplicas, which includes it",
+                    "RecoverLockedSemiSyncMaster has no effect with EnforceExactSemiSyncReplicas, which covers the same case",
                     RecoveryKeys.ENFORCE_EXACT_SEMI_SYNC_REPLICAS);
         }
         if (c.get(HookKeys.PROCESSES_SHELL_COMMAND).isBlank()) {

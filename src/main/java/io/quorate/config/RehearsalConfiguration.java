@@ -6,7 +6,7 @@ import io.quorate.settings.TopologyKeys;
 import java.util.List;
 
 /**
- * The configuration of the failover rehearsal, a simulated failover that warms up the JVM. It derives from the defaults
+ * The configuration of the simulated failover ("rehearsal") that warms up the JVM. It is built from the defaults
  * and never from the node's files, so it has no hooks, credentials, audit files or key-value stores.
  */
 public final class RehearsalConfiguration {

@@ -83,7 +83,7 @@ public final class SecurityChecks {
                 && c.get(HttpSecurityKeys.SSL_CA_FILE).isEmpty()) {
             warn(
                     HttpSecurityKeys.SSL_CA_FILE,
-                    "is not set, so UseMutualTLS accepts every authority that Java trusts; name your own");
+                    "is not set, so UseMutualTLS accepts every CA that Java trusts; set it to your own CA file");
         }
         if (!c.get(HttpSecurityKeys.USE_MUTUAL_TLS)
                 && !c.get(HttpSecurityKeys.SSL_VALID_OUS).isEmpty()) {
@@ -117,7 +117,7 @@ public final class SecurityChecks {
         } else if (methodIs("proxy")) {
             warn(
                     ProcessKeys.LISTEN_ADDRESS,
-                    exposed + "name itself in " + c.get(HttpSecurityKeys.AUTH_USER_HEADER) + "; set UseMutualTLS"
+                    exposed + "claim any user name in the header " + c.get(HttpSecurityKeys.AUTH_USER_HEADER) + "; set UseMutualTLS"
                             + remedy);
         }
         if (methodIs("basic", "multi", "token") && !c.get(HttpSecurityKeys.USE_SSL)) {

@@ -118,7 +118,7 @@ final class Substitution {
         }
         String unset = "the environment variable " + name + " is not set";
         if (rule == Rule.UNSET_IS_EMPTY && variable.group("env") == null) {
-            return new Outcome("", Optional.empty(), Optional.of(unset + ", so this is empty"), Set.of(name));
+            return new Outcome("", Optional.empty(), Optional.of(unset + ", so an empty string is used"), Set.of(name));
         }
         return failure(unset + "; set it, or give a default: ${env:" + name + ":-default}");
     }

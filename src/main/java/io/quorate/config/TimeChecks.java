@@ -18,7 +18,7 @@ final class TimeChecks {
                     "ProbeTimeoutSeconds is " + c.get(TopologyKeys.PROBE_TIMEOUT_SECONDS)
                             + ", which leaves no time after connecting (MySQLConnectTimeoutSeconds is "
                             + c.get(BackendKeys.MYSQL_CONNECT_TIMEOUT_SECONDS)
-                            + "); raise it, or set 0 to derive it",
+                            + "); raise it, or set it to 0 to have it calculated automatically",
                     BackendKeys.MYSQL_CONNECT_TIMEOUT_SECONDS);
         }
         if (c.get(DiscoveryKeys.DEAD_INSTANCE_POLL_SECONDS_MAX) < c.get(DiscoveryKeys.INSTANCE_POLL_SECONDS)) {

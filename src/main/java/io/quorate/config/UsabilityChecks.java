@@ -86,7 +86,7 @@ public final class UsabilityChecks {
             c.optionalText(key)
                     .map(text -> directory.resolve(text).toAbsolutePath())
                     .flatMap(problem)
-                    .ifPresent(found -> warn(key, "cannot be used: " + found + "; correct that, or name another path"));
+                    .ifPresent(found -> warn(key, "cannot be used: " + found + "; fix the path or choose another"));
         } catch (InvalidPathException e) {
             warn(key, "is not a valid file name");
         }
@@ -129,8 +129,8 @@ public final class UsabilityChecks {
         if (!hasRemotePeers || !c.get(RaftKeys.HTTP_ADVERTISE).isEmpty()) {
             return;
         }
-        String problem = "cannot be reached from other nodes, so they cannot forward requests while this node leads;"
-                + " listen on an address of the network (docs/security.md), or name a proxy in HTTPAdvertise";
+        String problem = "cannot be reached from other nodes, so they cannot forward requests when this node is leader;"
+        + " listen on an address that they can reach (docs/security.md), or set HTTPAdvertise to a proxy";
         if (!c.get(ProcessKeys.LISTEN_SOCKET).isEmpty()) {
             warn(ProcessKeys.LISTEN_SOCKET, problem);
         } else if (NodeAddress.parse(c.get(ProcessKeys.LISTEN_ADDRESS), 0)

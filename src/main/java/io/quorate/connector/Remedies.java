@@ -38,12 +38,12 @@ public final class Remedies {
         if (isUnusablePlugin(error)) {
             return Optional.of(
                     message.contains("SSL connection")
-                            ? "Enable TLS for this connection; the method sends the password in clear text"
+                            ? "Enable TLS for this connection; this authentication method sends the password in clear text"
                             : "Quorate does not support this authentication method. " + CHANGE_PLUGIN);
         }
         String remedy = switch (error.getErrorCode()) {
             case 1184 ->
-                message.contains("init_connect") ? "Correct init_connect, or grant the account what it needs" : "";
+                message.contains("init_connect") ? "Correct init_connect, or grant the account the privileges to run it" : "";
             case 1203 -> "Raise max_user_connections, or the account's own MAX_USER_CONNECTIONS";
             case 1226 -> "Remove the limit with ALTER USER ... WITH " + resourceOption(message) + " 0";
             case 1461 -> "Raise max_prepared_stmt_count";

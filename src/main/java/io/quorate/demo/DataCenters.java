@@ -32,11 +32,11 @@ public final class DataCenters implements AutoCloseable {
     private final List<SandboxServer> servers = new ArrayList<>();
 
     /**
-     * What the writing clients observed during an isolation. Durations count from {@code began}.
+     * What the writing clients observed during an isolation. Durations count from {@code startedAt}.
      *
      * @param successor the data center whose server was promoted, counted from 0
      * @param lastOldWrite when the isolated primary last acknowledged a row
-     * @param firstNewWrite when the first row that the new primary acknowledged was sent
+     * @param firstNewWrite when the client sent the first row that the new primary acknowledged
      */
     public record Isolation(Instant began, int successor, Duration lastOldWrite, Duration firstNewWrite) {
         /**
@@ -120,7 +120,7 @@ public final class DataCenters implements AutoCloseable {
     }
 
     /**
-     * Starts a writing client in every data center, cuts off the primary's data center, and waits until another server
+     * Starts a writing client in every data center, isolates the primary's data center, and waits until another server
      * accepts writes.
      */
     public Isolation isolate(int primary) throws InterruptedException {

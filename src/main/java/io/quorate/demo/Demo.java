@@ -60,7 +60,7 @@ public final class Demo {
     }
 
     /**
-     * Mutes the output, stops the nodes and waits until they have exited. Called from another thread than {@link #run}.
+     * Mutes the output, stops the nodes and waits until they have exited. Not called on the thread of {@link #run}.
      * The servers exit together with this process.
      */
     public void stop() {

@@ -38,7 +38,7 @@ public final class DemoCommand implements Callable<Integer> {
     @Option(
             names = "--port",
             defaultValue = "0",
-            description = "Port of the web UI. Default: 3000, or another if that is in use.")
+            description = "Port of the web UI. Default: 3000, or any free port if 3000 is in use.")
     private int port;
 
     @Override

@@ -100,7 +100,7 @@ final class DemoFailover {
         if (writable != 1) {
             throw new DemoFailed(writable + " servers are writable; expected one");
         }
-        console.println("One recovery, on " + recovery.path("node").asText() + "; one server is writable.");
+        console.println("Exactly one recovery ran, on " + recovery.path("node").asText() + "; one server is writable.");
         int followers = servers.replicas().size() - 1;
         JsonNode recovered = DemoNodes.await(
                 "the recovered topology was not discovered",

@@ -106,7 +106,7 @@ final class DemoNode implements AutoCloseable {
         try {
             List<String> lines = Files.readAllLines(log());
             return lines.isEmpty()
-                    ? "none"
+                    ? "(the log is empty)"
                     : String.join("\n", lines.subList(Math.max(0, lines.size() - LOG_TAIL_LINES), lines.size()));
         } catch (IOException e) {
             return "cannot read the log file: " + e.getMessage();

@@ -67,7 +67,7 @@ final class IsolationDemo {
 
     private void show(DataCenters centers) throws InterruptedException {
         SandboxServer old = centers.servers().get(0);
-        console.println("Cutting off dc1 with the primary " + old.key() + "; its writer stays connected …");
+        console.println("Isolating dc1, which contains the primary " + old.key() + "; its writer stays connected …");
         DataCenters.Isolation isolation = centers.isolate(0);
         console.printTimed(isolation.lastOldWrite().toMillis(), "last write acknowledged in dc1");
         centers.get(isolation.successor(), "v2/fleet").ifPresent(new DemoTimeline(console, isolation.began())::print);
@@ -79,8 +79,8 @@ final class IsolationDemo {
         console.println("The node in dc1 set the primary read-only "
                 + isolation.gap().toMillis() + " ms before its successor accepted a write.");
         centers.healAfterFailover(0);
-        console.println("The network is healed, and " + old.key() + " stays fenced.");
+        console.println("The network is reconnected, and " + old.key() + " stays fenced.");
         console.println(
-                "Replication is asynchronous here: rows written between the cut and the fence exist only in dc1.");
+                "Replication is asynchronous here: rows written after the isolation but before fencing exist only in dc1.");
     }
 }

@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Records on the leader which topology is which cluster, as decided by {@link ClusterMatcher}. */
+/** Runs on the leader and stores the cluster ID that {@link ClusterMatcher} assigns to each topology. */
 public final class ClusterIdentifier {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterIdentifier.class);
@@ -78,8 +78,8 @@ public final class ClusterIdentifier {
     }
 
     /**
-     * Ends the downtime that a recovery gave to a server which has since become the recorded, writable primary. The
-     * downtime would block an automatic failover of that primary.
+     * Returns the changes that end a downtime set by a recovery, for each server that has since become the recorded,
+     * writable primary. The downtime would block an automatic failover of that primary.
      */
     private List<Change> endedDowntimes(List<ClusterView> clusters, ServerStatuses statuses) {
         return clusters.stream()

@@ -58,7 +58,7 @@ public record Hook(HookPoint point, int position, Action action, HookOptions opt
             findings.add(new HookFinding(
                     point,
                     position,
-                    "\"onFailure\": \"veto\" counts as \"fail\": there is nothing to veto at this point"));
+                    "\"onFailure\": \"veto\" counts as \"fail\", because hooks at this point cannot veto"));
         }
         if (isAsynchronous() && options.onFailure().isPresent()) {
             findings.add(new HookFinding(point, position, "\"onFailure\" has no effect on an asynchronous hook"));

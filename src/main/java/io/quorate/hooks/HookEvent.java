@@ -16,7 +16,7 @@ public sealed interface HookEvent {
     String describe();
 
     /**
-     * Returns the line for the recovery's timeline; empty if the events of the individual hooks already say the same.
+     * Returns the line for the recovery's timeline; empty if it would only repeat the events of the individual hooks.
      */
     default Optional<String> timelineStep() {
         return Optional.of(describe());
@@ -71,7 +71,7 @@ public sealed interface HookEvent {
         public String describe() {
             return String.format(
                     Locale.ROOT,
-                    "%s: %s; attempt %d of %d, the next in %.1f s",
+                    "%s: %s; attempt %d of %d failed, retrying in %.1f s",
                     point.key(),
                     outcome.describe(),
                     attempt,
@@ -95,7 +95,7 @@ public sealed interface HookEvent {
         public String describe() {
             return result.fold(
                     passed -> point().key() + ": done",
-                    failed -> point().key() + ": failed at "
+                    failed -> point().key() + ": failed at hook "
                             + failed.first().hook().position());
         }
     }

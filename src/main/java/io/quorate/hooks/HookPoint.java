@@ -11,7 +11,7 @@ public enum HookPoint {
     PRE_FAILOVER("PreFailoverProcesses", true),
     /** Runs when the successor of a dead primary has been chosen, just before its replication is reset. */
     FENCING("FencingProcesses", true),
-    /** Runs after each role swap, and receives only the two servers; see {@link RoleSwap}. */
+    /** Runs after a replica and its source swap roles, and receives only those two servers; see {@link RoleSwap}. */
     POST_TAKE_PRIMARY("PostTakeMasterProcesses", false),
     POST_PRIMARY_FAILOVER("PostMasterFailoverProcesses", false),
     POST_INTERMEDIATE_FAILOVER("PostIntermediateMasterFailoverProcesses", false),

@@ -16,7 +16,7 @@ import javax.net.ssl.SSLContext;
 public final class HookSettings {
 
     /**
-     * The secrets to keep from hooks and timelines.
+     * The secrets that must not reach hooks or recovery timelines.
      *
      * @param variables the environment variables that configured secrets were read from; they are removed from the
      *     hooks' environment
@@ -77,10 +77,10 @@ public final class HookSettings {
             ConfiguredSecrets configuredSecrets,
             Function<Path, SSLContext> trustLoader) {
         if (shell.isBlank()) {
-            throw new IllegalArgumentException("ProcessesShellCommand is empty: name a shell, such as bash");
+            throw new IllegalArgumentException("ProcessesShellCommand is empty: set it to a shell, such as bash");
         }
         if (timeout.isNegative() || timeout.isZero()) {
-            throw new IllegalArgumentException("HookTimeoutSeconds is %s: must be above 0".formatted(timeout));
+            throw new IllegalArgumentException("HookTimeoutSeconds is %s, but must be above 0".formatted(timeout));
         }
         HookParser parser = new HookParser(trustLoader);
         Map<HookPoint, List<Hook>> hooks = new EnumMap<>(HookPoint.class);
@@ -116,8 +116,8 @@ public final class HookSettings {
             findings.add("ProcessesShellCommand: '" + shell.program() + "' is not on the PATH: every hook will fail");
         }
         if (!shell.isPosix() && needsShell) {
-            findings.add("ProcessesShellCommand: '" + shell.program() + "' is not known to quote as POSIX shells do;"
-                    + " in values that replace placeholders, characters other than letters, digits, blanks and"
+            findings.add("ProcessesShellCommand: '" + shell.program() + "' is not a known POSIX shell, so"
+                    + " characters in placeholder values other than letters, digits, spaces and"
                     + " _.:,/@%+=- become '_'");
         }
         hooks.values().stream()

@@ -32,7 +32,7 @@ final class OutputTail {
     }
 
     /**
-     * Waits for the output to end or the timeout to expire, and returns the kept text. It starts with '…' if earlier
+     * Waits for the output to end or the timeout to expire, and returns the retained text. It starts with '…' if earlier
      * output was dropped.
      */
     String text(Duration timeout) throws InterruptedException {

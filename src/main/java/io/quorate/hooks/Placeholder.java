@@ -44,10 +44,10 @@ public enum Placeholder {
     FAILED_HOST(
             "failedHost",
             "FAILED_HOST",
-            "the failed server",
+            "host of the failed server",
             c -> c.failure().instance().host()),
     FAILED_PORT(
-            "failedPort", "FAILED_PORT", "its port", c -> c.failure().instance().port()),
+            "failedPort", "FAILED_PORT", "port of the failed server", c -> c.failure().instance().port()),
     FAILURE_CLUSTER(
             "failureCluster",
             "FAILURE_CLUSTER",
@@ -56,12 +56,12 @@ public enum Placeholder {
     FAILURE_CLUSTER_ALIAS(
             "failureClusterAlias",
             "FAILURE_CLUSTER_ALIAS",
-            "its alias, else its name",
+            "alias of the cluster, or its name if it has no alias",
             c -> c.cluster().alias()),
     FAILURE_CLUSTER_DOMAIN(
             "failureClusterDomain",
             "FAILURE_CLUSTER_DOMAIN",
-            "its domain name, else its name",
+            "domain name of the cluster, or its name if it has no domain",
             c -> c.cluster().domain()),
     COUNT_REPLICAS(
             List.of("countReplicas", "countSlaves"),
@@ -77,12 +77,12 @@ public enum Placeholder {
     AUTO_MASTER_RECOVERY(
             "autoMasterRecovery",
             "AUTO_MASTER_RECOVERY",
-            "`true` or `false`: primaries of this cluster are recovered",
+            "`true` or `false`: automatic primary recovery is enabled for this cluster",
             c -> c.cluster().recoversPrimary()),
     AUTO_INTERMEDIATE_MASTER_RECOVERY(
             "autoIntermediateMasterRecovery",
             "AUTO_INTERMEDIATE_MASTER_RECOVERY",
-            "`true` or `false`: intermediate sources of this cluster are recovered",
+            "`true` or `false`: automatic recovery of intermediate sources is enabled for this cluster",
             c -> c.cluster().recoversIntermediateSource()),
     HOST(
             List.of("orchestratorHost"),
@@ -106,43 +106,43 @@ public enum Placeholder {
             List.of("lostReplicas", "lostSlaves"),
             Optional.of("LOST_REPLICAS"),
             "QUORATE_LOST_REPLICAS",
-            "replicas that could not be moved, `host:port` with commas",
+            "replicas that could not be moved, as a comma-separated list of `host:port`",
             c -> text(keys(c.lostReplicas()))),
     COUNT_LOST_REPLICAS(
             List.of("countLostReplicas"),
             Optional.empty(),
             "QUORATE_COUNT_LOST_REPLICAS",
-            "their number",
+            "number of replicas that could not be moved",
             c -> text(c.lostReplicas().size())),
     REPLICA_HOSTS(
             List.of("replicaHosts", "slaveHosts"),
             Optional.of("REPLICA_HOSTS"),
             "QUORATE_REPLICA_HOSTS",
-            "replicas of the failed server, `host:port` with commas",
+            "replicas of the failed server, as a comma-separated list of `host:port`",
             c -> text(keys(c.failure().replicas()))),
     SUCCESSOR_HOST(
             List.of("successorHost"),
             Optional.of("SUCCESSOR_HOST"),
             "QUORATE_SUCCESSOR_HOST",
-            "the server that took over; absent without one",
+            "host of the promoted server; absent if there is no successor",
             c -> c.successor().map(s -> s.instance().host())),
     SUCCESSOR_PORT(
             List.of("successorPort"),
             Optional.of("SUCCESSOR_PORT"),
             "QUORATE_SUCCESSOR_PORT",
-            "its port; absent without one",
+            "port of the successor; absent if there is no successor",
             c -> c.successor().map(s -> String.valueOf(s.instance().port()))),
     SUCCESSOR_BINLOG_COORDINATES(
             List.of("successorBinlogCoordinates"),
             Optional.of("SUCCESSOR_BINLOG_COORDINATES"),
             "QUORATE_SUCCESSOR_BINLOG_COORDINATES",
-            "its binlog coordinates at promotion, `file:position`; absent while unknown",
+            "binlog coordinates of the successor at promotion, as `file:position`; absent if unknown",
             c -> c.successor().flatMap(Successor::binlogCoordinates)),
     SUCCESSOR_ALIAS(
             List.of("successorAlias"),
             Optional.of("SUCCESSOR_ALIAS"),
             "QUORATE_SUCCESSOR_ALIAS",
-            "its alias, may be empty; absent without a successor",
+            "alias of the successor, which may be empty; absent if there is no successor",
             c -> c.successor().map(Successor::alias));
 
     private static final Map<String, Placeholder> BY_NAME = Arrays.stream(values())

@@ -79,8 +79,8 @@ final class ProcessGroup {
     }
 
     /**
-     * The JDK cannot signal a process group, so this uses the shell's {@code kill}. It has no effect if the group is
-     * gone.
+     * The JDK cannot signal a process group, so this uses the shell's {@code kill}. It has no effect if the group no
+     * longer exists.
      */
     private static Optional<Process> startSignal(String name, Process leader) {
         if (!HAS_SETSID) {

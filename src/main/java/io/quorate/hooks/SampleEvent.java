@@ -36,7 +36,7 @@ public record SampleEvent(InstanceKey failed, InstanceKey successor, String alia
         boolean isIntermediate = point == HookPoint.POST_INTERMEDIATE_FAILOVER;
         Failure failure = new Failure(
                 isIntermediate ? "DeadIntermediateMaster" : "DeadMaster",
-                "a sample: nothing has happened",
+                "sample event for testing hooks; no server has failed",
                 failed,
                 isIntermediate ? Role.INTERMEDIATE_SOURCE : Role.PRIMARY,
                 !isIntermediate,

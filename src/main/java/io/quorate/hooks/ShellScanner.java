@@ -113,15 +113,15 @@ final class ShellScanner {
         if (closes(c)) {
             close();
         } else if (c == '\'' && !literalQuote) {
-            open(Kind.SINGLE, 1);
+            openConstruct(Kind.SINGLE, 1);
         } else if (c == '"') {
-            open(Kind.DOUBLE, 1);
+            openConstruct(Kind.DOUBLE, 1);
         } else if (text.startsWith("$'", position) && !literalQuote) {
-            open(Kind.DOLLAR_SINGLE, 2);
+            openConstruct(Kind.DOLLAR_SINGLE, 2);
         } else if (text.startsWith("((", position) && top() != Kind.PARAMETER) {
-            open(Kind.ARITHMETIC, 2);
+            openConstruct(Kind.ARITHMETIC, 2);
         } else if (c == '(' && top() != Kind.PARAMETER) {
-            open(Kind.PARENTHESES, 1);
+            openConstruct(Kind.PARENTHESES, 1);
         } else if (c == '#' && startsComment()) {
             comment = true;
             position++;
@@ -138,13 +138,13 @@ final class ShellScanner {
             escaped = true;
             position++;
         } else if (text.startsWith("$((", position)) {
-            open(Kind.ARITHMETIC, 3);
+            openConstruct(Kind.ARITHMETIC, 3);
         } else if (text.startsWith("$(", position)) {
-            open(Kind.PARENTHESES, 2);
+            openConstruct(Kind.PARENTHESES, 2);
         } else if (text.startsWith("${", position)) {
-            open(Kind.PARAMETER, 2);
+            openConstruct(Kind.PARAMETER, 2);
         } else if (c == '`') {
-            open(Kind.BACKQUOTES, 1);
+            openConstruct(Kind.BACKQUOTES, 1);
         } else {
             position++;
         }
@@ -192,7 +192,7 @@ final class ShellScanner {
         position += open.pop() == Kind.ARITHMETIC ? 2 : 1;
     }
 
-    private void open(Kind kind, int length) {
+    private void openConstruct(Kind kind, int length) {
         open.push(kind);
         position += length;
     }

@@ -99,7 +99,7 @@ public final class ApiRequest implements Requester {
             return parsed;
         } catch (IllegalUriException e) {
             throw new BadRequest(
-                    "The query of the request cannot be read; encode it as application/x-www-form-urlencoded");
+                    "The query string cannot be parsed; encode it as application/x-www-form-urlencoded");
         }
     }
 

@@ -148,7 +148,7 @@ public final class ApiResponse {
         try (GZIPOutputStream gzip = new GZIPOutputStream(out)) {
             gzip.write(plain);
         } catch (IOException e) {
-            throw new UncheckedIOException("compressing in memory", e);
+            throw new UncheckedIOException("failed to compress the response in memory", e);
         }
         return out.toByteArray();
     }

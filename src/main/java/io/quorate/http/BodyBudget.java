@@ -92,7 +92,7 @@ public final class BodyBudget {
         synchronized ByteString bytes() {
             if (isRefused) {
                 throw new LogUnavailable(
-                        "key writes in progress exceed " + limit + " bytes; retry, or send fewer at once");
+                        "the key writes in progress exceed " + limit + " bytes in total; retry, or send fewer concurrent writes");
             }
             byte[] all = received.toByteArray();
             received = new ByteArrayOutputStream(0);

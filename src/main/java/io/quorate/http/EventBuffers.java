@@ -144,7 +144,7 @@ public final class EventBuffers {
         /**
          * @param key identifies the event, so that clients can share one copy
          * @param size the estimated size in bytes, used until the event is rendered
-         * @return false if the client has left or was dropped
+         * @return false if the client has disconnected or was dropped
          */
         public boolean offer(Object key, int size, Supplier<ByteString> renderer) {
             synchronized (EventBuffers.this) {

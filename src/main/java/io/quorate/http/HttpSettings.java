@@ -49,7 +49,7 @@ public record HttpSettings(
             throw new IllegalArgumentException("ListenAddress: port " + listenPort + " is not between 0 and 65535");
         }
         if (!urlPrefix.isEmpty() && (!urlPrefix.startsWith("/") || urlPrefix.endsWith("/"))) {
-            throw new IllegalArgumentException("URLPrefix: '" + urlPrefix + "' must start and not end with a slash");
+            throw new IllegalArgumentException("URLPrefix: '" + urlPrefix + "' must start with a slash and must not end with one");
         }
     }
 

@@ -7,7 +7,7 @@ import akka.stream.ActorMaterializerSettings;
 import akka.stream.Materializer;
 import java.util.concurrent.Executor;
 
-/** The dispatchers of HTTP work, which shares no thread with Raft, probes or recoveries. */
+/** The dispatchers for HTTP work. They share no threads with Raft, probes or recoveries. */
 public final class HttpThreads {
 
     private static final String REQUESTS = "quorate.http";

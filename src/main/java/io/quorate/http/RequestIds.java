@@ -26,7 +26,7 @@ public final class RequestIds {
     public static Optional<String> fromClient(HttpRequest request) {
         Optional<String> id = header(request, HEADER).or(() -> header(request, IDEMPOTENCY_HEADER));
         id.filter(text -> text.isEmpty() || text.length() > MAX_LENGTH).ifPresent(text -> {
-            throw new BadRequest(HEADER + ": " + text.length() + " characters, expected 1 to " + MAX_LENGTH);
+            throw new BadRequest(HEADER + " has " + text.length() + " characters; expected 1 to " + MAX_LENGTH);
         });
         return id;
     }

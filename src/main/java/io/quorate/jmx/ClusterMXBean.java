@@ -3,10 +3,10 @@ package io.quorate.jmx;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** {@code io.quorate:type=Cluster,name=ALIAS}. Unknown values are null. */
+/** The MXBean {@code io.quorate:type=Cluster,name=ALIAS}. Unknown values are null. */
 public interface ClusterMXBean {
 
-    /** One MySQL server. A former primary or lost replica is {@code leftBehind} until it rejoins. */
+    /** One MySQL server. {@code leftBehind} marks a former primary or lost replica that has not yet rejoined. */
     record ServerRow(
             String server,
             @Nullable String source,

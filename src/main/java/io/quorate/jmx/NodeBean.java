@@ -5,7 +5,7 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.readmodel.ReadModel;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the node from the read model. */
+/** Exposes this node's status from the read model, and its operations, over JMX. */
 record NodeBean(ReadModel model, JmxOperations operations) implements NodeMXBean {
 
     @Override

@@ -2,7 +2,7 @@ package io.quorate.jmx;
 
 import org.jspecify.annotations.Nullable;
 
-/** {@code io.quorate:type=Node}. Emits the notifications for detections, recoveries and leader changes. */
+/** The MXBean {@code io.quorate:type=Node}. It emits notifications for detections, recoveries and leader changes. */
 public interface NodeMXBean {
     String getHostname();
 

@@ -3,7 +3,7 @@ package io.quorate.jmx;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** {@code io.quorate:type=Raft}, on members of a Raft cluster. */
+/** The MXBean {@code io.quorate:type=Raft}, which exists only on members of a Raft cluster. */
 public interface RaftMXBean {
 
     /** One member of the Raft cluster. */
@@ -34,6 +34,6 @@ public interface RaftMXBean {
 
     List<MemberRow> getMembers();
 
-    /** Returns the new leader. An empty name selects the most advanced member. */
+    /** Returns the new leader. An empty name selects the most up-to-date member. */
     String transferLeadership(String member);
 }

@@ -44,7 +44,7 @@ record RemoteAccess(MBeanServer server, String user, boolean isReadOnly) impleme
             throw new SecurityException(
                     isReadOnly
                             ? "Remote JMX is read-only, because JmxReadOnly is set"
-                            : "Remote JMX permits only reads and the operations under io.quorate; attach locally for the others");
+                            : "Remote JMX permits only reads and the operations under io.quorate; attach locally to run other operations");
         }
         CALLER.set("jmx:" + user);
         try {

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The remote connector: the RMI registry and the JMX server on one port, behind a password. */
+/** The remote connector: the RMI registry and the JMX server on one port, protected by a password. */
 public final class RemoteJmx implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(RemoteJmx.class);

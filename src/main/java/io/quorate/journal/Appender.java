@@ -47,7 +47,7 @@ final class Appender {
         this.cache = cache;
     }
 
-    /** Writes the batch and completes every request's answer. Does not throw. */
+    /** Writes the batch and completes every request's future. Does not throw. */
     void append(List<Request> batch) {
         Map<String, StreamState> changed = new LinkedHashMap<>();
         List<Runnable> answers;
@@ -65,7 +65,7 @@ final class Appender {
         answers.forEach(Runnable::run);
     }
 
-    /** Returns the answers to give once the transaction is committed. */
+    /** Adds the batch to the transaction. Returns the actions that complete the requests after the commit. */
     private List<Runnable> stage(Session session, List<Request> batch, Map<String, StreamState> changed)
             throws SQLException {
         cache.clearIfConnectionChanged(session.connection());
@@ -130,7 +130,7 @@ final class Appender {
         for (EventRow row : write.events()) {
             if (row.size() > store.maxPayloadBytes()) {
                 return write.rejected(new IllegalArgumentException("Event " + row.sequenceNr() + " of persistence id '"
-                        + write.persistenceId() + "' has " + row.size() + " bytes; " + store.name() + " takes at most "
+                        + write.persistenceId() + "' has " + row.size() + " bytes; " + store.name() + " accepts at most "
                         + store.maxPayloadBytes() + "."));
             }
         }

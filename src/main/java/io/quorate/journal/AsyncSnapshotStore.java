@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class AsyncSnapshotStore {
 
-    /** This many chunks are 4 MiB. */
+    /** Limits a transaction to 4 MiB. */
     static final int CHUNKS_PER_TRANSACTION = 16;
 
     private final AsyncStore store;

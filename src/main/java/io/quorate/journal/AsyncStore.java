@@ -81,15 +81,15 @@ final class AsyncStore {
                     events.replay(session, persistenceId, from, to, max, sink);
                     return Optional.empty();
                 })
-                .thenAccept(nothing -> {});
+                .thenAccept(ignored -> {});
     }
 
     /** First marks the events as deleted, so that later replays skip them, then deletes the rows in small steps. */
     CompletionStage<Void> deleteTo(String persistenceId, long to) {
         return change(session -> markDeleted(session, persistenceId, to)).thenCompose(marked -> {
-            CompletableFuture<Void> nothing = CompletableFuture.completedFuture(null);
+            CompletableFuture<Void> completedFuture = CompletableFuture.completedFuture(null);
             return marked.map(stream -> inSteps(session -> events.deleteSome(session, stream)))
-                    .orElse(nothing);
+                    .orElse(completedFuture);
         });
     }
 

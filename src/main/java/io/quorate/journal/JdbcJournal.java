@@ -49,7 +49,7 @@ public final class JdbcJournal extends AsyncWriteJournal {
         int bytes = persistenceId.getBytes(StandardCharsets.UTF_8).length;
         if (bytes > Schema.MAX_ID_BYTES) {
             throw new IllegalArgumentException("The persistence id '" + persistenceId.substring(0, 50) + "…' has "
-                    + bytes + " bytes; the journal takes at most " + Schema.MAX_ID_BYTES + ".");
+                    + bytes + " bytes; the journal accepts at most " + Schema.MAX_ID_BYTES + ".");
         }
     }
 

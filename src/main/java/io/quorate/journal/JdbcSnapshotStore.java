@@ -18,8 +18,8 @@ import scala.jdk.javaapi.OptionConverters;
  * An Akka Persistence snapshot store over JDBC, on SQLite or MySQL. Akka creates it from a configuration section such
  * as {@code quorate.snapshot-store}. It shares the database of a journal that has the same settings.
  *
- * <p>A saved snapshot is on disk. A damaged snapshot fails the load. There is no fallback to an older snapshot, because
- * the events after it may already be deleted.
+ * <p>A save completes only when the snapshot is on disk. Loading a damaged snapshot fails. There is no fallback to an
+ * older snapshot, because the events after it may already be deleted.
  */
 public final class JdbcSnapshotStore extends SnapshotStore {
 

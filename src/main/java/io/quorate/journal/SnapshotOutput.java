@@ -53,7 +53,7 @@ final class SnapshotOutput extends OutputStream {
     long finish() {
         commit();
         if (stored != size) {
-            throw new IllegalStateException("a snapshot announced " + size + " bytes and wrote " + stored);
+            throw new IllegalStateException("a snapshot declared " + size + " bytes but wrote " + stored);
         }
         return id;
     }

@@ -97,7 +97,7 @@ final class WriterQueue {
             }
             if (queue.size() >= maxQueued) {
                 answer.completeExceptionally(new JournalException("The journal in " + store + " cannot keep up: "
-                        + maxQueued + " requests wait to be written. Find out why its disk or server is slow."));
+                        + maxQueued + " requests are waiting to be written. Find out why its disk or server is slow."));
                 return;
             }
             queue.add(job);

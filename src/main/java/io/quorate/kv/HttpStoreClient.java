@@ -110,6 +110,7 @@ public final class HttpStoreClient {
         try {
             headers.forEach(connection::setRequestProperty);
         } catch (IllegalArgumentException quotesTheToken) {
+            // Do not attach the cause, because its message contains the token.
             throw new StoreException("the token for " + uri.getAuthority() + " contains a line break; remove it");
         }
         return connection;

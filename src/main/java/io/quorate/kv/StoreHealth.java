@@ -8,7 +8,7 @@ import java.util.Optional;
  *
  * @param pending the number of publications that are not written yet
  * @param lastWritten when a write last succeeded or was found to be unnecessary; empty if that has never happened
- * @param failingSince since when a publication has been awaiting a retry; empty if none is
+ * @param failingSince when the current series of failures began; empty if no publication awaits a retry
  * @param error the store's last error; empty if no publication awaits a retry
  */
 public record StoreHealth(

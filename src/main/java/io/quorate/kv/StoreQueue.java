@@ -28,7 +28,7 @@ final class StoreQueue implements AutoCloseable {
     private final InstantSource clock;
     private final Thread thread;
 
-    /** This and the following fields are guarded by this. */
+    /** This field and the following fields are guarded by {@code this}. */
     private final Map<String, Publication> pending = new LinkedHashMap<>();
 
     /** Base keys of the pending publications that have failed at least once. */
@@ -105,7 +105,7 @@ final class StoreQueue implements AutoCloseable {
     private void work() {
         try {
             while (true) {
-                Optional<Publication> next = next();
+                Optional<Publication> next = awaitNext();
                 if (next.isEmpty()) {
                     return;
                 }
@@ -117,7 +117,7 @@ final class StoreQueue implements AutoCloseable {
     }
 
     /** Waits for the next publication; empty once the queue is closed. */
-    private synchronized Optional<Publication> next() throws InterruptedException {
+    private synchronized Optional<Publication> awaitNext() throws InterruptedException {
         while (!isClosed && pending.isEmpty()) {
             wait();
         }

@@ -48,13 +48,13 @@ final class HistoryTrimmer {
                 .whenComplete((done, failure) -> {
                     isChecking.set(false);
                     if (failure != null) {
-                        LOG.error("Failed to measure the histories", failure);
+                        LOG.error("Failed to check the size of the stored histories", failure);
                     }
                     written(0, quota);
                 });
     }
 
-    /** Proposes to trim each history that exceeds the limit. If a proposal fails, the next check makes it again. */
+    /** Proposes to trim each history that exceeds the limit. If a proposal fails, the next check repeats it. */
     private void trim(long maxBytes) {
         checkEveryBytes = maxBytes / CHECKS_PER_LIMIT;
         for (History history : History.values()) {

@@ -5,7 +5,8 @@ import java.util.Optional;
 /**
  * How far a node has applied its log.
  *
- * @param expected the index that the node should apply soon. On a working node it exceeds {@code applied} only briefly
+ * @param expected the index that the node should apply soon. On a working node it
+ *     exceeds {@code appliedIndex} only briefly
  */
 public record LogProgress(long applied, long expected) {
 

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletionStage;
  * Inspects and changes the set of Quorate nodes that keep the log. All methods are thread-safe and non-blocking. Any
  * node accepts a change and passes it to the leader. A change fails with {@link LogUnavailable} if it certainly had no
  * effect, with {@link OutcomeUnknown} if the outcome is unknown, and with {@code IllegalArgumentException} if the
- * current membership does not allow it, as for an unknown node or a transfer to a learner.
+ * current membership does not allow it, for example if the node is unknown or a transfer targets a learner.
  */
 public interface NodeCluster {
 
@@ -57,7 +57,7 @@ public interface NodeCluster {
     CompletionStage<String> transfer(Optional<String> to);
 
     /**
-     * Names the nodes that this node avoids when it picks a transfer target automatically. Replaces the previous set.
+     * Sets the nodes that this node avoids when it picks a transfer target automatically. Replaces the previous set.
      */
     default void avoid(Set<String> ids) {}
 

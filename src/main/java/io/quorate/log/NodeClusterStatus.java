@@ -19,7 +19,8 @@ import java.util.Optional;
  * @param lastContact the time since the leader's last message; zero on the leader, and empty if there was none
  * @param pendingProposals the entries that this leader has appended but not yet applied or stored
  * @param disk this node's append latency; empty if it is not measured
- * @param removed a message with the remedy if this node was removed from the Raft cluster; empty for a member
+ * @param removed explains that this node was removed from the Raft cluster, and what to do; empty for a
+ *     member
  * @param notReady why the Raft cluster cannot rely on this node yet; empty for a leader and for a voter that has caught
  *     up
  */
@@ -46,7 +47,7 @@ public record NodeClusterStatus(
         Optional<String> removed,
         Optional<String> notReady) {
 
-    /** Creates a status without a {@code notReady} reason. */
+    /** Creates a status without a {@code notReadyReason}. */
     public NodeClusterStatus(
             Optional<String> clusterId,
             String self,

@@ -93,8 +93,8 @@ final class QuotaGuard {
         ReplicatedState before = state.get();
         if (change instanceof FleetChange.Forget forget
                 && before.fleet().known().containsAll(forget.keys())) {
-            // Forgetting known servers is always allowed, although it leaves temporary markers that are larger than the
-            // entries that it removes.
+            // Forgetting known servers is always allowed, although it leaves temporary tombstones that are larger than
+            // the entries that it removes.
             return 0;
         }
         // Overestimate the growth, because the state may hold a string twice: as a map key and inside the value.

@@ -57,7 +57,8 @@ public final class RaftLog implements ReplicatedLog, NodeCluster {
     }
 
     /**
-     * The guardian must spawn this once under the name {@link RaftNode#NAME}, because other nodes send to that path.
+     * The guardian actor must spawn this behavior once under the name {@link RaftNode#NAME}, because other nodes send
+     * their messages to that path.
      */
     public Behavior<Void> behavior() {
         return node.behavior();
@@ -177,20 +178,20 @@ public final class RaftLog implements ReplicatedLog, NodeCluster {
                     new IllegalArgumentException("node " + id + " is already a member of the Raft cluster"));
         }
         if (!MemberAddress.isUsable(address)) {
-            return CompletableFuture.failedFuture(new IllegalArgumentException("no node can be reached at '" + address
-                    + "'; expected host:port, the host an IP address, or a name of letters, digits, dots and hyphens whose last part begins with a"
-                    + " letter"));
+            return CompletableFuture.failedFuture(new IllegalArgumentException("invalid node address '" + address
+                    + "'; expected host:port, where host is an IP address or a host name. A host name may contain"
+                    + " letters, digits, dots and hyphens, and its last part must begin with a letter"));
         }
         TreeMap<String, String> all = new TreeMap<>(labels);
         all.put(RaftNodeSettings.ADDRESS, address);
-        return change(new MembershipChange.AddLearner(new Member(nodeId, Optional.empty(), Suffrage.LEARNER, 0, all)));
+        return changeMembership(new MembershipChange.AddLearner(new Member(nodeId, Optional.empty(), Suffrage.LEARNER, 0, all)));
     }
 
     @Override
     public CompletionStage<Void> promote(String id) {
         NodeId nodeId = new NodeId(id);
         return member(nodeId).filter(Member::isVoter).isPresent()
-                ? CompletableFuture.failedFuture(new IllegalArgumentException("node " + id + " is a voter already"))
+                ? CompletableFuture.failedFuture(new IllegalArgumentException("node " + id + " is already a voter"))
                 : changeOfMember(id, new MembershipChange.Promote(nodeId));
     }
 
@@ -203,16 +204,16 @@ public final class RaftLog implements ReplicatedLog, NodeCluster {
     public CompletionStage<Void> prefer(String id, int priority) {
         if (priority < 0 || priority > 100) {
             return CompletableFuture.failedFuture(
-                    new IllegalArgumentException("priority " + priority + "; expected 0 to 100"));
+                    new IllegalArgumentException("invalid priority " + priority + "; expected 0 to 100"));
         }
         return changeOfMember(id, new MembershipChange.Prefer(new NodeId(id), priority));
     }
 
     private CompletionStage<Void> changeOfMember(String id, MembershipChange change) {
-        return member(change.node()).isPresent() ? change(change) : CompletableFuture.failedFuture(unknown(id));
+        return member(change.node()).isPresent() ? changeMembership(change) : CompletableFuture.failedFuture(unknown(id));
     }
 
-    private CompletionStage<Void> change(MembershipChange change) {
+    private CompletionStage<Void> changeMembership(MembershipChange change) {
         return translated(node.change(change));
     }
 

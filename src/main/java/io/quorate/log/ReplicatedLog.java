@@ -54,9 +54,9 @@ public interface ReplicatedLog {
     Subscription onLeadership(Consumer<Leadership> listener);
 
     /**
-     * Like {@link #onLeadership}, but first calls the listener with the result of the latest election. Do not read
-     * {@link #leadership} to get the initial value instead: an elected node is not reported as the leader there until
-     * it has its lease, and no event follows when it gets the lease.
+     * Like {@link #onLeadership}, but first calls the listener with the result of the latest election. Do not use
+     * {@link #leadership} for the initial value: that method reports an elected node as the leader only once the node
+     * has its lease, and no event is sent when the node gets the lease.
      */
     default Subscription followLeadership(Consumer<Leadership> listener) {
         Subscription subscription = onLeadership(listener);

@@ -55,7 +55,7 @@ public final class SingleNodeLog implements ReplicatedLog {
 
     private record Proposal(long number, Change change, int bytes, Optional<RequestId> request) {}
 
-    /** The most changes written with one fsync. */
+    /** The maximum number of changes written with one fsync. */
     private static final int MAX_BATCH_SIZE = 200;
 
     private static final int SNAPSHOT_EVERY_CHANGES = 1_000;
@@ -72,8 +72,8 @@ public final class SingleNodeLog implements ReplicatedLog {
     private final ProposalPipeline pipeline;
     private final CompletableFuture<ReplicatedState> ready = new CompletableFuture<>();
     private final CompletableFuture<String> failed = new CompletableFuture<>();
-    private final List<Consumer<ReplicatedState>> onApplied = new CopyOnWriteArrayList<>();
-    private final List<Consumer<Leadership>> onLeadership = new CopyOnWriteArrayList<>();
+    private final List<Consumer<ReplicatedState>> stateListeners = new CopyOnWriteArrayList<>();
+    private final List<Consumer<Leadership>> leadershipListeners = new CopyOnWriteArrayList<>();
     private final ConcurrentMap<Long, CompletableFuture<Bytes>> inFlight = new ConcurrentHashMap<>();
     private final AtomicLong proposalCounter = new AtomicLong();
     private final Queue<Proposal> waiting = new ConcurrentLinkedQueue<>();
@@ -93,7 +93,7 @@ public final class SingleNodeLog implements ReplicatedLog {
     /**
      * Creates the log.
      *
-     * @param node this node's name as the leader
+     * @param node the name under which this node is reported as the leader
      * @param clock provides the epoch numbers; each start of the node begins a new epoch
      */
     public SingleNodeLog(String node, InstantSource clock, StoreQuota quota) {
@@ -179,21 +179,21 @@ public final class SingleNodeLog implements ReplicatedLog {
     @Override
     public Subscription onApplied(Consumer<ReplicatedState> listener) {
         Consumer<ReplicatedState> guarded = new GuardedListener<>(listener);
-        onApplied.add(guarded);
-        return () -> onApplied.remove(guarded);
+        stateListeners.add(guarded);
+        return () -> stateListeners.remove(guarded);
     }
 
     @Override
     public Subscription onLeadership(Consumer<Leadership> listener) {
         Consumer<Leadership> guarded = new GuardedListener<>(listener);
-        onLeadership.add(guarded);
-        return () -> onLeadership.remove(guarded);
+        leadershipListeners.add(guarded);
+        return () -> leadershipListeners.remove(guarded);
     }
 
     private void failInFlight() {
         inFlight.values()
                 .forEach(answer -> answer.completeExceptionally(new OutcomeUnknown(
-                        "the log stopped before it answered", new IllegalStateException("stopped"))));
+                        "the log stopped before it confirmed the change", new IllegalStateException("stopped"))));
         inFlight.clear();
     }
 
@@ -220,7 +220,7 @@ public final class SingleNodeLog implements ReplicatedLog {
 
     private void publishLeadership(Leadership next) {
         leadership = next;
-        onLeadership.forEach(listener -> listener.accept(next));
+        leadershipListeners.forEach(listener -> listener.accept(next));
     }
 
     /** The progress of the log, counted in proposals since this node started. */
@@ -273,15 +273,15 @@ public final class SingleNodeLog implements ReplicatedLog {
                 actor.ifPresent(SingleNodeLog.this::scheduleDrain);
             }
             return events.isEmpty()
-                    ? Effect().none().thenRun(() -> outcomes.forEach(this::answer))
+                    ? Effect().none().thenRun(() -> outcomes.forEach(this::completeProposal))
                     : Effect().persist(events).thenRun((Kept applied) -> {
                         state = applied.state();
-                        outcomes.forEach(this::answer);
-                        onApplied.forEach(listener -> listener.accept(applied.state()));
+                        outcomes.forEach(this::completeProposal);
+                        stateListeners.forEach(listener -> listener.accept(applied.state()));
                     });
         }
 
-        private void answer(long number, Bytes outcome) {
+        private void completeProposal(long number, Bytes outcome) {
             CompletableFuture<Bytes> answer = inFlight.remove(number);
             if (answer != null) {
                 answer.complete(outcome);
@@ -324,7 +324,7 @@ public final class SingleNodeLog implements ReplicatedLog {
             // Take leadership first, so that callers waiting on ready find a leader.
             setRunning(true);
             ready.complete(replayed);
-            onApplied.forEach(listener -> listener.accept(replayed));
+            stateListeners.forEach(listener -> listener.accept(replayed));
         }
 
         private void onReplayFailed(RecoveryFailed signal) {

@@ -30,7 +30,7 @@ public record ValidatedChange(Change change, Bytes encoded) {
             checkSize(encoded.length);
             Change decoded = StateCodec.decodeChange(encoded);
             // Key-value writes need no trial run: they hold only strings, which a snapshot stores as values and never
-            // as names.
+            // as length-limited map keys.
             if (!(decoded instanceof KeyValueChange)) {
                 decoded.applyTo(state);
                 checkNames(decoded, encoded);
@@ -71,7 +71,7 @@ public record ValidatedChange(Change change, Bytes encoded) {
         if (bytes > RaftNode.MAX_COMMAND_BYTES) {
             throw new ChangeRejected(
                     Reason.TOO_LARGE,
-                    "the change takes at least " + bytes + " bytes and the limit is " + RaftNode.MAX_COMMAND_BYTES
+                    "the change is at least " + bytes + " bytes and the limit is " + RaftNode.MAX_COMMAND_BYTES
                             + "; split it into several requests");
         }
     }
@@ -88,7 +88,7 @@ public record ValidatedChange(Change change, Bytes encoded) {
                 StateCodec.encode(change.applyTo(ReplicatedState.EMPTY).state());
         int longest = Math.max(StateCodec.longestName(encoded), StateCodec.longestName(snapshot));
         if (change instanceof ClusterChange.Follow follow) {
-            // Follow has no effect on the empty state, so its name is checked separately.
+            // This change has no effect on the empty state, so the new cluster name is checked separately.
             longest = Math.max(longest, follow.to().getBytes(StandardCharsets.UTF_8).length);
         }
         if (longest > StateCodec.MAX_NAME_BYTES) {

@@ -42,14 +42,14 @@ final class ClusterGauges {
             String[] labels = {"cluster", cluster.alias()};
             gauges.set(
                     "cluster.health",
-                    "0 healthy, 1 degraded, 2 failing.",
+                    "Cluster health: 0 is healthy, 1 is degraded, 2 is failing.",
                     HEALTH.indexOf(ClusterHealth.of(cluster, thresholds, now)),
                     labels);
             List<Member> left = leftBehind.getOrDefault(cluster.name(), List.of());
             servers(cluster, left, now, labels);
             diagnoses(cluster);
-            recoveries(recoveries.getOrDefault(cluster.name(), List.of()), labels);
-            Optional.ofNullable(readiness.get(cluster.alias())).ifPresent(summary -> readiness(summary, labels));
+            setRecoveryGauges(recoveries.getOrDefault(cluster.name(), List.of()), labels);
+            Optional.ofNullable(readiness.get(cluster.alias())).ifPresent(summary -> setReadinessGauges(summary, labels));
             if (settings.isPerServer()) {
                 Stream.concat(cluster.topology().members().stream(), left.stream())
                         .forEach(member -> server(
@@ -78,7 +78,7 @@ final class ClusterGauges {
         new ClusterMetrics(cluster)
                 .maxLagSeconds(now)
                 .ifPresent(lag -> gauges.set(
-                        "cluster.replication.lag.seconds", "Highest lag, without configured delays.", lag, labels));
+                        "cluster.replication.lag.seconds", "Highest replication lag, excluding configured delays.", lag, labels));
     }
 
     private static String state(Member member, Instant now) {
@@ -107,7 +107,7 @@ final class ClusterGauges {
                         Samples.label(code.severity())));
     }
 
-    private void readiness(ReadinessSummary summary, String... labels) {
+    private void setReadinessGauges(ReadinessSummary summary, String... labels) {
         if (summary.state() != Readiness.State.LEFT_ALONE) {
             gauges.flag(
                     "cluster.ready",
@@ -122,7 +122,7 @@ final class ClusterGauges {
         }
     }
 
-    private void recoveries(List<RecoveryRecord> recoveries, String... labels) {
+    private void setRecoveryGauges(List<RecoveryRecord> recoveries, String... labels) {
         List<RecoveryRecord> ended =
                 recoveries.stream().filter(recovery -> !recovery.isRunning()).toList();
         if (!recoveries.isEmpty()) {
@@ -133,7 +133,7 @@ final class ClusterGauges {
             RecoveryRecord last = ended.get(ended.size() - 1);
             gauges.set(
                     "cluster.unacknowledged.recoveries",
-                    "Ended recoveries without an acknowledgement.",
+                    "Finished recoveries that have not been acknowledged.",
                     ended.stream()
                             .filter(recovery -> recovery.acknowledgement().isEmpty())
                             .count(),
@@ -161,7 +161,7 @@ final class ClusterGauges {
                     labels);
             if (member.isReplica()) {
                 gauges.flag(
-                        "server.replicating", "Whether both replication threads run.", member.isReplicating(), labels);
+                        "server.replicating", "Whether both replication threads are running.", member.isReplicating(), labels);
             }
         }
         ClusterMetrics.lagSeconds(member)

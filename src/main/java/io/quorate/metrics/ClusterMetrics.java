@@ -64,7 +64,7 @@ public record ClusterMetrics(ClusterView cluster) {
                 .max(Long::compare);
     }
 
-    /** The recoveries of each cluster by its name, oldest first. */
+    /** The recoveries grouped by cluster name, oldest first. */
     public static Map<String, List<RecoveryRecord>> recoveries(FleetView view) {
         return view.state().recoveries().recoveries().stream()
                 .collect(Collectors.groupingBy(recovery -> view.clusterByAlias(

@@ -2,16 +2,16 @@ package io.quorate.metrics;
 
 /** The counters and histograms. Names that end in {@code .duration} are histograms. */
 enum EventMeter {
-    PROBE("probe.duration", "result", "Probes and failed pings of MySQL servers."),
+    PROBE("probe.duration", "result", "Duration of probes and failed pings of MySQL servers."),
     SLOW_PROBE("slow.probes", "", "Probes that took longer than the poll interval."),
     DETECTION("detections", "cluster code", "Failures that this node registered as leader."),
     RECOVERY_START("recoveries.started", "type", "Recoveries that this node started as leader."),
     RECOVERY_END("recoveries", "cluster code result", "Recoveries that ended while this node was leader."),
-    RECOVERY("recovery.duration", "type result", "Recoveries, from registration to result."),
-    PHASE("recovery.phase.duration", "phase", "Phases of primary failovers."),
-    HOOK("hook.duration", "point result", "The last attempt of each hook."),
+    RECOVERY("recovery.duration", "type result", "Duration of recoveries, from registration to result."),
+    PHASE("recovery.phase.duration", "phase", "Duration of each phase of a primary failover."),
+    HOOK("hook.duration", "point result", "Duration of the last attempt of each hook."),
     LEADER_CHANGE("leader.changes", "", "New leaders that this node has seen."),
-    REQUEST("http.request.duration", "api status", "HTTP requests, until the response headers.");
+    REQUEST("http.request.duration", "api status", "Time until the HTTP response headers are sent.");
 
     private final String suffix;
     private final String labels;

@@ -30,17 +30,17 @@ final class NodeGauges {
         NodeFacts node = ports.readModel().node();
         Leadership leadership = ports.readModel().leadership();
         ReplicatedState state = ports.readModel().state();
-        gauges.set("node.version", "Always 1.", 1, "version", node.version());
+        gauges.set("node.version", "Always 1; the label holds the node's version.", 1, "version", node.version());
         gauges.flag("node.healthy", "Whether the node passes its health check.", node.isHealthy());
-        health(node.health().get());
+        setHealthGauges(node.health().get());
         gauges.flag("node.leader", "Whether this node is the leader.", leadership.isLeader());
         gauges.flag(
                 "node.has.leader",
-                "Whether this node knows a leader.",
+                "Whether a leader is known to this node.",
                 leadership.leader().isPresent());
         gauges.flag(
                 "recoveries.enabled",
-                "The global recovery switch.",
+                "Whether recoveries are enabled globally.",
                 !state.recoveries().areDisabled());
         for (StoreUsage usage : StoreUsage.of(state, quota)) {
             gauges.set("store.used.bytes", "Size of the replicated state.", usage.usedBytes(), "part", usage.part());
@@ -53,7 +53,7 @@ final class NodeGauges {
                 .ifPresent(localMember -> raft(localMember.nodeCluster().status(), leadership.isLeader()));
     }
 
-    private void health(ServiceHealth health) {
+    private void setHealthGauges(ServiceHealth health) {
         for (HealthProblem.Code code : HealthProblem.Code.values()) {
             gauges.flag(
                     "node.problem",

@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * Measurements on their way to the registry. Adding one takes no lock and loads no Micrometer class. The queue is drained
- * by each export, and in the background whenever a batch is full. Thread-safe.
+ * Queues measurements until they are recorded in the registry. Adding a sample takes no lock and loads no Micrometer
+ * class. The queue is drained by each export, and in the background whenever a batch is full. Thread-safe.
  */
 public final class Samples {
 
@@ -25,7 +25,7 @@ public final class Samples {
 
     private final Queue<Sample> queue = new ConcurrentLinkedQueue<>();
     private final AtomicInteger size = new AtomicInteger();
-    private volatile Runnable onBatch = () -> {};
+    private volatile Runnable batchListener = () -> {};
 
     /** Records a completed probe or a failed ping. */
     public void probed(Observation observation) {
@@ -57,13 +57,13 @@ public final class Samples {
             int waiting = size.incrementAndGet();
             queue.add(new Sample(meter, nanos, List.of(labels)));
             if (waiting % BATCH == 0) {
-                onBatch.run();
+                batchListener.run();
             }
         }
     }
 
     void onBatch(Runnable listener) {
-        onBatch = listener;
+        batchListener = listener;
     }
 
     void drain(Consumer<Sample> target) {

@@ -14,7 +14,7 @@ final class VoteMeters {
     VoteMeters(MeterRegistry registry, Gauges gauges) {
         this.gauges = gauges;
         FunctionCounter.builder("quorate.votes.refuted", this, meters -> (double) meters.report.refuted())
-                .description("Failures that other nodes refuted while this node was leader.")
+                .description("Suspected failures that other nodes refuted while this node was leader.")
                 .register(registry);
         FunctionCounter.builder("quorate.votes.timed.out", this, meters -> (double) meters.report.overdue())
                 .description("Votes that timed out while this node was leader.")
@@ -26,7 +26,7 @@ final class VoteMeters {
         for (Tally.Verdict verdict : Tally.Verdict.values()) {
             gauges.set(
                     "votes",
-                    "The leader's current votes on unreachable sources.",
+                    "Current votes on whether a source is unreachable, by verdict.",
                     report.tallies().stream()
                             .filter(tally -> tally.verdict() == verdict)
                             .count(),

@@ -31,7 +31,7 @@ public final class ApplierSettings {
         return replica.settings().isOn("relay_log_recovery") ? Optional.of("relay_log_recovery=ON") : Optional.empty();
     }
 
-    /** Whether received transactions survive every restart, also one after a power loss. */
+    /** Whether received transactions survive every restart, even after a power loss. */
     public static boolean hasDurableRelayLogs(Instance replica) {
         return relayLogDiscardReason(replica).isEmpty()
                 && replica.settings().value("sync_relay_log").equals(Optional.of("1"));

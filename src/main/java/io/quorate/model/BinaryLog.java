@@ -20,7 +20,7 @@ public record BinaryLog(
 
     public static final BinaryLog DISABLED = new BinaryLog(false, false, "", "", BinlogCoordinates.NONE);
 
-    /** Without a filter. */
+    /** Creates the settings of a binary log that has no schema filter. */
     public BinaryLog(
             boolean isEnabled,
             boolean logsReplicaUpdates,

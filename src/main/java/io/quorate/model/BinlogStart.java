@@ -5,9 +5,9 @@ import io.quorate.model.gtid.GtidSet;
 /**
  * The start of the binary log file that a server was writing when the probe first connected to it.
  *
- * <p>A server opens a new file when it starts, so after a restart {@code previous} shows which transactions survived.
- * If the log was rotated before the probe connected, the set also holds newer transactions. The set always includes
- * every transaction that the server had at startup.
+ * <p>A server opens a new file when it starts, so after a restart {@code previousGtids} shows which transactions
+ * survived. If the log was rotated before the probe connected, the set also holds newer transactions. The set always
+ * includes every transaction that the server had at startup.
  *
  * @param previous {@code Previous_gtids} of the file; {@code Gtid_list} on MariaDB
  */

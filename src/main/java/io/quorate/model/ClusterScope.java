@@ -137,8 +137,8 @@ public final class ClusterScope {
     }
 
     /**
-     * Reduces a multi-source replica's GTID set ({@code mixed}) to the server UUIDs or domains that also occur in
-     * {@code other}. If the two sets have none in common, returns all of {@code mixed}, so that an unrelated server
+     * Reduces a multi-source replica's GTID set to the server UUIDs or domains that also occur in
+     * {@code other}. If the two sets have none in common, returns the whole set, so that an unrelated server
      * never appears to have the replica's transactions.
      */
     public static GtidSet comparableWith(GtidSet mixed, GtidSet other) {

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The health of one server at a given time: the age of its last probe, and its own problems. Ages are compared in whole
+ * The health of one server at a given time: the age of its last probe, and its problems. Ages are compared in whole
  * seconds, so that a probe that takes a few milliseconds does not count as late.
  *
  * @param isUpToDate whether a probe ended within the poll period

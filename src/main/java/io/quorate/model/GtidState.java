@@ -27,7 +27,7 @@ public record GtidState(
 
     public static final GtidState NONE = new GtidState("", Optional.empty(), Optional.empty(), Optional.empty());
 
-    /** Creates a state without {@code logStart} and {@code binlogState}. */
+    /** Creates a state without {@code binlogStart} and {@code binlogState}. */
     public GtidState(String mode, Optional<GtidSet> executed, Optional<GtidSet> purged, Optional<GtidSet> errant) {
         this(mode, executed, purged, errant, Optional.empty(), Optional.empty());
     }

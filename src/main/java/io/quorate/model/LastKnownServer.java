@@ -14,8 +14,8 @@ import java.util.TreeSet;
  * the server's role, settings or addresses change.
  *
  * @param seenAt the start of the probe that this record comes from
- * @param executed for a primary, its executed GTID set at that time, to which it may have added since; empty for other
- *     servers
+ * @param executed for a primary, its executed GTID set at that time, which may have grown since; empty for
+ *     other servers
  * @param addresses the addresses that the host name resolved to
  * @param aliases other names that the server's replicas use for it
  */

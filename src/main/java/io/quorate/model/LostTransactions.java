@@ -71,7 +71,7 @@ public final class LostTransactions {
         }
     }
 
-    /** What a replica has executed or holds in its relay logs; empty without GTIDs. */
+    /** The GTIDs that a replica has executed or holds in its relay logs; empty without GTIDs. */
     public static Optional<GtidSet> received(Instance replica) {
         Optional<GtidSet> retrieved = replica.channel().flatMap(ReplicationChannel::retrievedGtids);
         return replica.gtid()

@@ -19,7 +19,8 @@ import java.util.Optional;
  * @param failedAttempts the length of that run; 0 after a successful probe
  * @param latency the duration of the last successful probe
  * @param observer the node that made the latest probe; empty for this node
- * @param multiSource present if the server replicates from several clusters and {@code instance} is its view in one of them
+ * @param multiSource present if the server replicates from several clusters; {@code instance} then holds only the part
+ *     that belongs to one cluster
  */
 public record Observation(
         InstanceKey key,
@@ -43,7 +44,7 @@ public record Observation(
      */
     public record MultiSource(Instance whole, boolean isHome) {}
 
-    /** An observation by this node. */
+    /** Creates an observation that this node made. */
     public Observation(
             InstanceKey key,
             Optional<Instance> instance,
@@ -87,7 +88,7 @@ public record Observation(
                 multiSource);
     }
 
-    /** A server that was named but never probed. */
+    /** Returns the observation of a server that is known only by name and was never probed. */
     public static Observation unprobed(InstanceKey key) {
         return new Observation(
                 key,
@@ -152,7 +153,7 @@ public record Observation(
 
     /**
      * Returns a copy for one of a multi-source replica's clusters, with {@code view} as its instance. The complete
-     * probe remains available as {@code whole()}.
+     * probe remains available as {@code fullInstance()}.
      */
     public Observation viewedAs(Instance view, boolean isHome) {
         return new Observation(
@@ -230,7 +231,7 @@ public record Observation(
         return instance.isPresent() && lastChecked.isPresent() && failure.isEmpty();
     }
 
-    /** Whether a probe ended within the span before now. */
+    /** Whether the latest probe ended no more than the given duration ago. */
     public boolean isCheckedWithin(Duration span, Instant now) {
         return lastChecked
                 .map(at -> Duration.between(at, now).compareTo(span) <= 0)

@@ -71,7 +71,7 @@ public final class PersistedConflicts {
             add("read_only", false, effect);
         }
         if (server.isSuperReadOnly() || !is("read_only", true)) {
-            add("super_read_only", false, effect + ", at least from administrators");
+            add("super_read_only", false, effect + " (at least writes by users with the SUPER privilege)");
         }
     }
 

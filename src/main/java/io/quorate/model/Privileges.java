@@ -56,10 +56,10 @@ public final class Privileges {
             // MariaDB took READ_ONLY ADMIN out of SUPER in 10.11, and the other split privileges in 11.0.
             boolean isSuper = held.contains("SUPER");
             if (!isSuper || (version.isMariaDb() && version.isAtLeast(11, 0, 1))) {
-                addIfMissing(missing, held, REPLICATION_PRIVILEGES, isSplit ? name(version, 0) : "SUPER");
+                addIfMissing(missing, held, REPLICATION_PRIVILEGES, isSplit ? replicationPrivilegeName(version) : "SUPER");
             }
             if (!isSuper || (version.isMariaDb() && version.isAtLeast(10, 11, 0))) {
-                addIfMissing(missing, held, READ_ONLY_PRIVILEGES, isSplit ? name(version, 1) : "SUPER");
+                addIfMissing(missing, held, READ_ONLY_PRIVILEGES, isSplit ? readOnlyPrivilegeName(version) : "SUPER");
             }
             if (!version.isMariaDb() && version.isAtLeast(8, 0, 16)) {
                 addIfMissing(missing, held, List.of(SYSTEM_USER), SYSTEM_USER);
@@ -85,10 +85,11 @@ public final class Privileges {
         }
     }
 
-    private static String name(ServerVersion version, int which) {
-        List<String> names = version.isMariaDb()
-                ? List.of("REPLICATION SLAVE ADMIN", "READ_ONLY ADMIN")
-                : List.of("REPLICATION_SLAVE_ADMIN", "SYSTEM_VARIABLES_ADMIN");
-        return names.get(which);
+    private static String replicationPrivilegeName(ServerVersion version) {
+    return version.isMariaDb() ? "REPLICATION SLAVE ADMIN" : "REPLICATION_SLAVE_ADMIN";
+    }
+    
+    private static String readOnlyPrivilegeName(ServerVersion version) {
+    return version.isMariaDb() ? "READ_ONLY ADMIN" : "SYSTEM_VARIABLES_ADMIN";
     }
 }

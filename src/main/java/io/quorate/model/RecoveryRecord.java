@@ -15,8 +15,8 @@ import java.util.Optional;
  * @param node the node that runs the recovery
  * @param epoch the leadership epoch in which the recovery was registered
  * @param activeUntil the end of the block period, in which further automatic recoveries are blocked. A takeover stops
- *     blocking when it ends. The period is cut to {@link #BRIEF_BLOCK} if the recovery changed nothing, or if it was
- *     not for a primary and has no successor.
+ *     blocking when it ends. The period is cut to {@link #BRIEF_BLOCK} if the recovery changed nothing, or
+ *     if the failed server was not a primary and no successor was found.
  * @param ended empty while the recovery runs
  * @param result empty while the recovery runs
  * @param acknowledgement empty until the recovery is acknowledged
@@ -202,8 +202,8 @@ public record RecoveryRecord(
      *
      * <ul>
      *   <li>A running recovery blocks all other recoveries in its cluster.
-     *   <li>An ended recovery that replaced a primary blocks further primary replacements, in the same cluster or of
-     *       its successor.
+     *   <li>An ended recovery that replaced a primary blocks another primary replacement in the same cluster, and the
+     *       replacement of its successor.
      *   <li>Any other ended recovery blocks only recoveries of the same kind, for the same server or its successor. It
      *       therefore cannot prevent a primary failover.
      * </ul>
@@ -283,7 +283,7 @@ public record RecoveryRecord(
     }
 
     /** Returns a copy with the given intent. */
-    public RecoveryRecord undertaking(RecoveryIntent intent) {
+    public RecoveryRecord withIntent(RecoveryIntent newIntent) {
         return new RecoveryRecord(
                 id,
                 uid,
@@ -297,7 +297,7 @@ public record RecoveryRecord(
                 ended,
                 result,
                 acknowledgement,
-                Optional.of(intent),
+                Optional.of(newIntent),
                 owesHooks);
     }
 

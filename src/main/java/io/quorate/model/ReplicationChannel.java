@@ -44,7 +44,7 @@ public record ReplicationChannel(
         String ioState,
         String sqlState) {
 
-    /** Without the threads' state texts. */
+    /** Creates a channel with an empty {@code ioState} and {@code sqlState}. */
     public ReplicationChannel(
             String name,
             InstanceKey source,

@@ -14,7 +14,8 @@ import java.util.Optional;
 public record ReplicationGap(Kind kind, GtidSet missing) {
 
     /**
-     * The tag of a server that may lack data which its GTIDs claim it has, because of a gap or a replication filter.
+     * The tag for a server that may lack data although its GTID set includes the transactions. The cause is a gap or a
+     * replication filter.
      */
     public static final String TAG = "incomplete-data";
 
@@ -58,7 +59,7 @@ public record ReplicationGap(Kind kind, GtidSet missing) {
                 lacks + " that its source has purged; point it at a server that still has them, or rebuild it";
             case DIVERGED ->
                 "it has transactions that the primary lost in a restart, and lacks the primary's new ones with the same"
-                        + " GTIDs; save what is needed, rebuild it from the primary, then remove its tag " + TAG;
+                + " GTIDs; save any data that you need, rebuild it from the primary, then remove its tag " + TAG;
         };
     }
 
@@ -101,6 +102,7 @@ public record ReplicationGap(Kind kind, GtidSet missing) {
         try {
             return Optional.of(new ReplicationGap(Kind.SKIPPED, GtidSet.parse(value.substring(TAG_PREFIX.length()))));
         } catch (GtidSyntaxException writtenByOperator) {
+            // An operator may have written the tag as free text.
             return Optional.of(withUnknownTransactions());
         }
     }

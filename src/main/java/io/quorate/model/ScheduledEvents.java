@@ -12,8 +12,8 @@ public record ScheduledEvents(Scheduler scheduler, Access access, List<Event> ev
     }
 
     /**
-     * The value of {@code event_scheduler}. {@code DISABLED} is also used for a scheduler that is off if the account
-     * lacks the privilege to start it.
+     * The value of {@code event_scheduler}. {@code DISABLED} is also reported if the scheduler is off and the
+     * account lacks the privilege to start it.
      */
     public enum Scheduler {
         ON,

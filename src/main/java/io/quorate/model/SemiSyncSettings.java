@@ -69,8 +69,8 @@ public record SemiSyncSettings(Duration timeout, int waitForReplicas, boolean wa
     }
 
     /**
-     * Returns the stricter of each of these settings and the successor's. The acknowledgement count is not raised above
-     * the number of semi-sync replicas.
+     * Merges these settings with the successor's, taking the stricter value of each setting. The acknowledgement count
+     * is not raised above the number of semi-sync replicas.
      */
     public SemiSyncSettings mergedWith(SemiSync successor, long semiSyncReplicas) {
         return new SemiSyncSettings(

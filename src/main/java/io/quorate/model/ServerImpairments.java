@@ -41,7 +41,7 @@ public record ServerImpairments(
         this(refusesClients, appliersWaitFor, heldLock, List.of(), Map.of(), List.of(), List.of());
     }
 
-    /** Without a held lock. */
+    /** Creates a value for a server on which no session holds a lock. */
     public ServerImpairments(boolean refusesClients, String appliersWaitFor) {
         this(refusesClients, appliersWaitFor, Optional.empty());
     }

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  */
 public final class WallTime {
 
-    /** Instants before {@code FIRST} or after {@code LAST} stand for "never" or "forever", and are not converted. */
+    /** Instants before this limit or after the next one stand for "never" or "forever", and are not converted. */
     private static final Instant FIRST = Instant.parse("1971-01-01T00:00:00Z");
 
     private static final Instant LAST = Instant.parse("9000-01-01T00:00:00Z");

@@ -18,7 +18,7 @@ public record WriteCheckResult(InstanceKey key, Instant began, Result result, St
          * this cannot be explained by a session that holds a lock.
          */
         UNABLE,
-        /** There is no result: the server is read-only, unreachable or no longer tested. */
+        /** No write was attempted: the server is read-only, is unreachable or is no longer being checked. */
         NOT_TRIED
     }
 

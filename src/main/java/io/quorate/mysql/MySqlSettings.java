@@ -114,7 +114,7 @@ public record MySqlSettings(
 
         private static void requirePositive(String key, Duration value) {
             if (value.isZero() || value.isNegative()) {
-                throw new IllegalArgumentException(key + ": " + value + " must be above zero");
+                throw new IllegalArgumentException(key + ": " + value + " must be greater than zero");
             }
         }
     }

@@ -16,7 +16,7 @@ public record ReplicationCredentials(String user, Secret password, String tlsCa,
 
     public ReplicationCredentials {
         if (user.isEmpty()) {
-            throw new IllegalArgumentException("An account for replication needs a user name");
+            throw new IllegalArgumentException("The user name of a replication account must not be empty");
         }
     }
 

@@ -17,7 +17,7 @@ import java.util.Optional;
  *
  * <p>Every call blocks, so use a dispatcher for blocking work. Concurrent calls are serialized, except
  * {@link #close()}, which cancels the running call. A call to an unresponsive server ends within its timeout, plus
- * network latency and the time of a login that makes progress.
+ * network latency. The time spent logging in is added, as long as the server keeps replying during the login.
  *
  * <p>Channel names are those of {@link io.quorate.model.ReplicationChannel#name()}; empty for the default channel.
  */
@@ -152,8 +152,8 @@ public interface ServerGateway extends AutoCloseable {
     void resetReplication(String channel) throws ServerException;
 
     /**
-     * Sets the server read-only or makes it writable. {@code withSuper} also sets {@code super_read_only}. Making the
-     * server writable always clears both variables, {@code super_read_only} first.
+     * Sets the server read-only or makes it writable. {@code withSuperReadOnly} also sets {@code super_read_only}.
+     * Making the server writable always clears both variables, {@code super_read_only} first.
      *
      * @param lockWaitTimeout how long setting read-only may wait for other sessions' statements, commits and table
      *     locks before the server aborts the statement; whole seconds, at least one

@@ -46,6 +46,6 @@ public record SourceChange(
     }
 
     public BinlogCoordinates requireCoordinates() {
-        return coordinates.orElseThrow(() -> new IllegalArgumentException("No coordinates given: " + this));
+        return coordinates.orElseThrow(() -> new IllegalArgumentException("The source change has no binlog coordinates: " + this));
     }
 }

@@ -50,8 +50,8 @@ public interface TransactionHistory {
     void setReplicaPosition(MariaDbGtidSet position) throws ServerException;
 
     /**
-     * Makes a MariaDB server number its next transactions above those that it has replicated, even if its binary log was
-     * reset since. Sends nothing to MySQL.
+     * Ensures that a MariaDB server's next transactions get higher sequence numbers than those it has replicated, even
+     * if its binary log has been reset since. Does nothing on MySQL.
      */
     void continueNumbering() throws ServerException;
 }

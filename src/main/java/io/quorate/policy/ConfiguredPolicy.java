@@ -113,7 +113,7 @@ public final class ConfiguredPolicy {
     public Optional<String> objection(String label, String value) {
         Optional<Setting> setting = Setting.byLabel(label);
         if (setting.isEmpty()) {
-            return Optional.of("there is no setting '" + label + "'; there are "
+            return Optional.of("there is no setting '" + label + "'; the valid settings are "
                     + Setting.ALL.stream().map(Setting::label).collect(Collectors.joining(", ")));
         }
         String found = "'" + label + "' is '" + value + "'";

@@ -117,7 +117,7 @@ public record Setting(
                                 .filter(digits -> digits.matches("\\d{1,9}"))
                                 .map(Integer::valueOf)
                                 .filter(number -> number >= key.min() && number <= key.max()));
-            default -> throw new IllegalStateException(key + " needs an entry in Setting.CONVERTED");
+            default -> throw new IllegalStateException(key + " needs an entry in Setting.CONVERTED_SETTINGS");
         };
     }
 

@@ -15,6 +15,7 @@ import java.util.function.Supplier;
  */
 final class PeerResults {
 
+    /** What to do with another node's result: ignore it, use it as this node's own, or probe locally. */
     enum Use {
         IGNORE,
         ADOPT,

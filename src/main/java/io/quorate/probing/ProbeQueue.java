@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when calls to servers start. Each {@link Priority} has its own limit of concurrent calls, so hung servers
- * delay only calls of the same priority. The lower priorities are also "paced": only a certain number of calls (the
- * allowance) may start per tick, and that number shrinks while the node is short of CPU time. A small fleet reaches
+ * delay only calls of the same priority. The lower priorities are also throttled: only a certain number of calls
+ * may start per tick, and that number shrinks while the node is short of CPU time. A small fleet reaches
  * neither limit. Thread-safe.
  */
 public final class ProbeQueue {
-    /** The interval at which {@link #tick} is to be called. Nothing is paced before the first call. */
+    /** The interval at which {@link #tick} should be called. Nothing is throttled before the first call. */
     public static final Duration TICK = Duration.ofMillis(50);
 
     private static final int CONCURRENCY = 300;
@@ -53,6 +53,7 @@ public final class ProbeQueue {
         }
     }
 
+    /** The waiting and running calls of one priority. */
     private static final class Lane {
         final Priority priority;
         final Set<Ticket> waiting = new LinkedHashSet<>();
@@ -112,7 +113,7 @@ public final class ProbeQueue {
     }
 
     /**
-     * Adapts the allowance, and starts the calls that are due.
+     * Adjusts the number of calls allowed per tick, and starts the calls that are due.
      *
      * @param lag how long work currently waits inside this node
      */

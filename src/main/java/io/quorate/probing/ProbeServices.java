@@ -24,7 +24,7 @@ public record ProbeServices(
         Function<InstanceKey, Optional<String>> clusterIds,
         InstantSource clock) {
 
-    /** Creates services with fixed settings, no pacing of probes and no recorded clusters. */
+    /** Creates services with fixed settings, no throttling of probes and no recorded clusters. */
     ProbeServices(
             Consumer<Observation> sink,
             ProbeSettings settings,

@@ -55,7 +55,7 @@ public record ProbeSettings(
         requirePositive("InstancePollSeconds", pollPeriod);
         requirePositive("PulseMilliseconds", minPingPeriod);
         requirePositive("PulseTimeoutMilliseconds", pingTimeout);
-        requirePositive("the probe time-out", probeTimeout);
+        requirePositive("the probe timeout", probeTimeout);
     }
 
     /** Creates settings with the default limits. */

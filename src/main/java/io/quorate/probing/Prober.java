@@ -125,7 +125,7 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
     private int answerable;
 
     /**
-     * The number of consecutive calls that failed or were made on demand. After {@code MAX_PROMPT_CALLS}, further calls
+     * The number of consecutive calls that failed or were made on demand. After {@code MAX_HIGH_PRIORITY_CALLS}, further calls
      * get a lower priority.
      */
     private int repeats;

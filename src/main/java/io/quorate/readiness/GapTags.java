@@ -80,7 +80,7 @@ final class GapTags {
 
     /**
      * The server's gap, once a second probe has confirmed it. One probe is not enough, because a probe does not read
-     * its values at the same moment. The exception is a MariaDB replica that is about to skip events with its own
+     * all its values atomically. The exception is a MariaDB replica that is about to skip events with its own
      * server ID: the gap could be invisible by the next probe, so it counts at once.
      */
     private Optional<ReplicationGap> confirmed(
@@ -89,7 +89,7 @@ final class GapTags {
                 ReplicationGaps.observed(member, topology).filter(ReplicationGap::isPermanent);
         Sighting before = sightings.get(member.key());
         if (gap.isEmpty()) {
-            // Keep the earlier sighting. While the source takes writes, each new probe of the source hides the gap
+            // Keep the earlier observation. While the source takes writes, each new probe of the source hides the gap
             // until the replica's next probe.
             if (before != null && !before.gap().isFilledOn(member.instance().orElseThrow())) {
                 nextSightings.put(member.key(), before);

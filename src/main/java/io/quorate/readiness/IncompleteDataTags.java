@@ -13,9 +13,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Tags each replica that has a replication filter or replicates from a filtered server. The tag keeps the missing rows
- * known after the filter is removed or the replica is moved, and only an operator removes it. {@link GapTags} does the
- * same for skipped transactions.
+ * Tags each replica that has a replication filter or replicates from a filtered server. The tag records that rows may
+ * be missing, even after the filter is removed or the replica is moved. Only an operator removes it. {@link GapTags}
+ * does the same for skipped transactions.
  */
 public final class IncompleteDataTags {
 

@@ -30,7 +30,7 @@ public final class UnmatchedFilterReporter {
             UnmatchedFilterTracker tracker) {
         if (readModel.leadership().isLeader()) {
             tracker.update(filters.get().unmatched(readModel.view()))
-                    .forEach(entry -> system.log().warn("{}: is it mistyped, or out of date?", entry.sentence()));
+                    .forEach(entry -> system.log().warn("{}; the entry may be mistyped or out of date", entry.sentence()));
         }
     }
 }

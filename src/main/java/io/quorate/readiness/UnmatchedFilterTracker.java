@@ -18,7 +18,7 @@ final class UnmatchedFilterTracker {
     private final Set<UnmatchedFilterEntry> reported = new HashSet<>();
 
     /**
-     * Sets the delay of a report.
+     * Creates a tracker.
      *
      * @param minRounds how many rounds an entry must stay unmatched, because servers are discovered gradually
      */

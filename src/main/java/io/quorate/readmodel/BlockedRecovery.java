@@ -4,8 +4,8 @@ import io.quorate.model.InstanceKey;
 import java.time.Instant;
 
 /**
- * An automatic recovery that this node could not start because of an earlier recovery, a switch, a filter or a
- * downtime.
+ * An automatic recovery that this node could not start because of an earlier recovery, the global recovery switch, a
+ * filter or a downtime.
  *
  * @param analysis the API name of the diagnosis code
  * @param at when the recovery was first refused for this reason

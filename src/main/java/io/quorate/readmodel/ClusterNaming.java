@@ -37,11 +37,12 @@ public record ClusterNaming(SortedMap<String, String> patterns) {
 
     /**
      * A cluster's claim to an alias. If several clusters claim the same alias, the claim with the highest rank wins,
-     * and the other clusters fall back to a pattern or their name. The cluster that already has an alias keeps it, also
+     * and the other clusters fall back to a pattern or their name. The cluster that already has an alias keeps it, even
      * if some servers split off and report the same alias.
      *
-     * @param rank compares claims by, in this order: already has the alias, manual before queried, more of the
-     *     cluster's servers, reachable, writable, more replicas
+     * @param rank the claim's priority. The criteria, most important first: the cluster already has the alias, the
+     *     alias was set manually, the cluster has more of the original servers, and the reporting server is reachable,
+     *     is writable and has more replicas
      */
     record Claim(String clusterName, String alias, int rank) {
 

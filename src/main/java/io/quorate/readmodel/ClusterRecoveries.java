@@ -72,8 +72,8 @@ public final class ClusterRecoveries {
     }
 
     /**
-     * The scopes to acknowledge for the named cluster; empty if the name is unknown. A cluster may be gone after its
-     * failover, so its name or alias at that time is accepted too.
+     * The scopes to acknowledge for the named cluster; empty if the name is unknown. A cluster may no longer exist
+     * after its failover, so its name or alias at that time is accepted too.
      *
      * @param current the cluster to which the name resolves now
      */

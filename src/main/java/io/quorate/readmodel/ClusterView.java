@@ -28,7 +28,7 @@ public final class ClusterView {
     private final String domain;
     private final RenderCache renderCache = new RenderCache();
 
-    /** The diagnoses that were published with the topology, and the reasons why the gate refused recoveries. */
+    /** The diagnoses that were published with the topology, and the reasons why recoveries were refused. */
     record Analysis(List<Diagnosis> diagnoses, AnalysisChangelog changelog, Map<InstanceKey, String> refusals) {
         Analysis {
             diagnoses = List.copyOf(diagnoses);
@@ -126,8 +126,8 @@ public final class ClusterView {
     }
 
     /**
-     * Why the server's failure is not recovered although its diagnosis allows that: a switch, a filter or an earlier
-     * recovery. Empty if nothing blocks the recovery, and on a node that is not the leader.
+     * Why no recovery starts for the failed server although its diagnosis allows one, such as a disabled setting, a
+     * cluster filter or an earlier recovery. Empty if nothing blocks the recovery, and on a node that is not the leader.
      */
     public Optional<String> refusal(InstanceKey failed) {
         return Optional.ofNullable(analysis.refusals().get(failed));

@@ -5,7 +5,7 @@ import io.quorate.model.DetectionRecord;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryStep;
 
-/** A change that subscribers are told about immediately. */
+/** A change of which subscribers are notified immediately. */
 public sealed interface FleetEvent {
 
     /** Calls the listener's method for this kind of event. */

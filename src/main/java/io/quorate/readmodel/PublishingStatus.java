@@ -9,7 +9,7 @@ import java.util.Optional;
  * @param store the store's display name
  * @param pending the number of entries still to be written
  * @param lastWritten when the store was last up to date; empty if it never was, or this node is not the leader
- * @param failingSince since when writes have failed; empty if they succeed
+ * @param failingSince when writes began to fail; empty if they succeed
  * @param error the latest error; empty if writes succeed
  */
 public record PublishingStatus(

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A server that a recovery left behind and that is reachable again, but cannot rejoin because it has transactions that
- * the current primary never had. Quarantine is not stored but computed from each view, so it ends automatically once
+ * A former primary or lost replica that is reachable again, but cannot rejoin because it has transactions that the
+ * current primary never had. Quarantine is not stored but computed from each view, so it ends automatically once
  * the transactions are gone.
  *
  * @param currentPrimary the server that replaced this server or its source

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Enforces or ends the fence of one server. It probes the current primary first, because an operator may have switched roles
- * since the last poll. Blocks.
+ * since the last poll. Blocks the calling thread.
  */
 final class FenceAction {
 
@@ -125,7 +125,7 @@ final class FenceAction {
         commit(
                 Event.FENCED,
                 (status.state() == State.FENCED ? " became writable again" : " came back writable")
-                        + " and was set read-only; it stays fenced until rejoin or release-fence");
+                        + " and was set read-only; it stays fenced until you run rejoin or release-fence");
     }
 
     /**

@@ -61,13 +61,13 @@ public final class ForcedReconnects {
         return open.containsKey(replica);
     }
 
-    /** False between the attempts of an open reconnect. */
+    /** False between the attempts of an unfinished reconnect. */
     boolean isRunning(InstanceKey replica) {
         Entry entry = open.get(replica);
         return entry != null && entry.retryAt().equals(Instant.MAX);
     }
 
-    /** Finishes a reconnect that another process began. Blocks. */
+    /** Finishes a reconnect that another process began. Blocks the calling thread. */
     void finishInherited(InstanceKey replica, ReplicationChannel channel, Consumer<ForcedReconnect> onEnded) {
         add(replica, channel, onEnded).ifPresent(entry -> {
             // Check the tag again: it may have belonged to a reconnect of this node that has just ended.

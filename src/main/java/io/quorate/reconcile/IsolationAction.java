@@ -23,7 +23,10 @@ import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes a primary writable again that an isolated node fenced and that no failover replaced. Blocks. */
+/**
+ * Ends the fence that an isolated Quorate node put on a primary: makes the server writable again, unless a failover
+ * has replaced it. Blocks the calling thread.
+ */
 final class IsolationAction {
 
     private static final Logger LOG = LoggerFactory.getLogger(IsolationAction.class);
@@ -98,7 +101,7 @@ final class IsolationAction {
         Verdict verdict = IsolationRules.verdict(repair, gateway.probe(), others);
         if (verdict == Verdict.OBSOLETE) {
             LOG.warn(
-                    "{} or its cluster changed after the isolation, so read_only stays as it is; run set-writeable if it is the primary",
+                    "{} or its cluster changed after the isolation, so read_only is left unchanged; run set-writeable if the server is still the primary",
                     key);
         }
         return verdict;

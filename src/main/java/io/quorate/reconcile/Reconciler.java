@@ -109,7 +109,7 @@ public final class Reconciler {
         return reconnects;
     }
 
-    /** To be called with each observation, on every node. */
+    /** Must be called with each observation, on every node. */
     public void observe(Observation seen) {
         if (settings.isObserveOnly()) {
             return;

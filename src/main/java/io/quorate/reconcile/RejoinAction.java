@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Makes a server that has returned after a failover a replica of the current primary, and stores the result in the
  * server's status. Runs the same {@code rejoin} operation that an operator would request, with its locks and refusals.
- * Blocks, possibly for as long as a clone takes.
+ * Blocks the calling thread, possibly for as long as a clone takes.
  */
 final class RejoinAction {
 

@@ -25,7 +25,7 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Carries out each kind of {@link ServerRepair}. Blocks. */
+/** Carries out each kind of {@link ServerRepair}. Blocks the calling thread. */
 final class RepairActions {
 
     private static final Logger LOG = LoggerFactory.getLogger(RepairActions.class);

@@ -24,7 +24,7 @@ final class RepairMemory {
 
     // The following fields need no lock, because each is used by only one repair at a time.
 
-    /** Whether the timeline already says that the fence cannot be enforced. */
+    /** Whether the recovery's timeline already says that the fence cannot be enforced. */
     boolean isFenceFailureRecorded;
 
     /** The UID of the recovery whose timeline announces a clone of the server. */

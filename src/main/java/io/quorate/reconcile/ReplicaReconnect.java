@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One forced reconnect of a replica. If it is interrupted, it is run again until the I/O thread is started and
- * {@code replica_net_timeout} is restored. Blocks; used by one thread at a time.
+ * {@code replica_net_timeout} is restored. Blocks the calling thread. Not for concurrent use.
  */
 final class ReplicaReconnect {
 
@@ -90,7 +90,7 @@ final class ReplicaReconnect {
     ForcedReconnect.Result run() {
         try (replica) {
             ForcedReconnect.Result result = attempt();
-            // On another node than the leader, the tag may belong to the leader's reconnect.
+            // On a node that is not the leader, the tag may belong to the leader's reconnect.
             if (!isUnfinished && log.leadership().isLeader() && storedIntent().isPresent()) {
                 // If this fails, the leader finds the tag and tries again.
                 commit(new MetadataChange.DeleteTag(replica.key(), ReconnectIntent.TAG));
@@ -118,7 +118,7 @@ final class ReplicaReconnect {
             }
         }
         if (isUnfinished && before.isPresent() && isRepointPending()) {
-            // The tag stays, because it tells the repointing that no operator stopped the replica.
+            // Keep the tag: it shows the pending repoint that Quorate, not an operator, stopped the replica.
             return ForcedReconnect.Result.INCONCLUSIVE;
         }
         if (before.isEmpty() || permission.get() == Permission.NEVER || wouldPurgeRelayLogs(before.get())) {
@@ -145,7 +145,7 @@ final class ReplicaReconnect {
         if (channel.gtidMode() == ReplicationChannel.Positioning.MARIADB_GTID
                 && readChannel().filter(ReplicaReconnect::wouldPurgeRelayLogs).isPresent()) {
             LOG.warn(
-                    "The I/O thread of {} stays stopped: its SQL thread has stopped too, so a start would discard its relay logs",
+                    "The I/O thread of {} stays stopped: its SQL thread has stopped too, so starting replication would discard its relay logs",
                     replica.key());
             isUnfinished = false;
             return ForcedReconnect.Result.INCONCLUSIVE;

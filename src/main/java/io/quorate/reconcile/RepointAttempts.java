@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Repeatedly tries to repoint one replica that its recovery could not repoint. An instance is used for as long as the
- * replica's status stays the same. Blocks; for one thread at a time.
+ * replica's status stays the same. Blocks the calling thread. Not for concurrent use.
  */
 final class RepointAttempts {
 

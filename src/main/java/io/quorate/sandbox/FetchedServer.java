@@ -30,7 +30,7 @@ final class FetchedServer {
                     distribution, 0, Path.of("/usr"), SYSTEM_MARIADB, List.of(), Optional.empty(), share(Path.of("/")));
         }
         throw new DistributionUnavailable(
-                distribution, "not in " + base + "; `bin/fetch-servers " + distribution.folder() + "` fetches it");
+                distribution, "no server found in " + base + "; run `bin/fetch-servers " + distribution.folder() + "` to download it");
     }
 
     /** {@code bin/fetch-servers} leaves a link to the dynamic loader in the folder. */

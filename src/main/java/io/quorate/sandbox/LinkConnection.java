@@ -43,7 +43,7 @@ final class LinkConnection {
 
     private void startForwarding(Socket from, Socket to, boolean fromClient) throws IOException {
         DelayedOutput out = new DelayedOutput(to.getOutputStream(), this::close);
-        Thread thread = new Thread(() -> forward(from, out, fromClient), "link-" + link.port() + "-carrier");
+        Thread thread = new Thread(() -> forward(from, out, fromClient), "link-" + link.port() + "-forwarder");
         thread.setDaemon(true);
         thread.start();
     }

@@ -125,7 +125,7 @@ final class ReplicationSql {
     }
 
     /**
-     * Statements that make the rows up to a reached position visible. MySQL 5.7 may count a transaction as executed
+     * Statements to run after {@link #awaitPosition}. MySQL 5.7 may count a transaction as executed
      * shortly before its rows are visible; a global read lock waits for the commit to finish.
      */
     List<String> afterPosition() {

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 public record SandboxFolders(Path archives, Path cache, Path work) {
 
     /**
-     * The archives are in the system property {@code quorate.servers}, by default {@code servers} next to the program.
-     * The cache is in the property {@code quorate.cache} or the variable {@code QUORATE_CACHE}, by default
-     * {@code ~/.cache/quorate}.
+     * The standard folders. The system property {@code quorate.servers} names the archive folder, by default
+     * {@code servers} next to the program. The property {@code quorate.cache} or the environment variable
+     * {@code QUORATE_CACHE} names the cache, by default {@code ~/.cache/quorate}.
      */
     public static SandboxFolders standard() {
         String servers = System.getProperty("quorate.servers");
@@ -44,7 +44,7 @@ public record SandboxFolders(Path archives, Path cache, Path work) {
         return value != null && !value.isEmpty();
     }
 
-    /** {@code target}, both for {@code target/classes} and for {@code target/quorate.jar}. */
+    /** The parent of the program's jar file or class folder; {@code target} in a Maven build. */
     private static Path programDirectory() {
         CodeSource source = SandboxFolders.class.getProtectionDomain().getCodeSource();
         try {

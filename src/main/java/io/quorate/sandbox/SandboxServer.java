@@ -88,7 +88,7 @@ public final class SandboxServer implements AutoCloseable {
         isPaused = true;
     }
 
-    /** SIGCONT after {@link #pause}. */
+    /** Sends SIGCONT, which undoes {@link #pause}. */
     public void resume() {
         running().thaw();
         isPaused = false;
@@ -193,7 +193,7 @@ public final class SandboxServer implements AutoCloseable {
         return installation.distribution();
     }
 
-    /** As in version comments: 80031 for 8.0.31. */
+    /** The server version as a number, such as 80031 for 8.0.31. */
     public int version() {
         return installation.version();
     }

@@ -83,7 +83,7 @@ final class ServerProcess {
         }
     }
 
-    /** SIGCONT after {@link #freeze}. */
+    /** Sends SIGCONT, which undoes {@link #freeze}. */
     void thaw() {
         signal("CONT");
     }

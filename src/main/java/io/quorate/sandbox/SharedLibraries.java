@@ -66,10 +66,10 @@ final class SharedLibraries {
         try {
             FolderLock.withLock(folder, () -> {
                 messages.accept(library + " is not on this system: "
-                        + (Files.exists(file) ? "using the one in " + folder : unpack(distribution, library, file)));
+                        + (Files.exists(file) ? "using the cached copy in " + folder : unpack(distribution, library, file)));
             });
         } catch (IOException e) {
-            throw new DistributionUnavailable(distribution, library + " is missing, and " + e.getMessage());
+            throw new DistributionUnavailable(distribution, library + " is missing and could not be unpacked: " + e.getMessage());
         }
     }
 
@@ -90,7 +90,7 @@ final class SharedLibraries {
         throw new DistributionUnavailable(
                 distribution,
                 "it needs " + library + ", which this system lacks and apt-get could not download; install package "
-                        + String.join(" or ", PACKAGES.getOrDefault(library, List.of("of that library"))));
+                        + String.join(" or ", PACKAGES.getOrDefault(library, List.of("containing " + library))));
     }
 
     /**

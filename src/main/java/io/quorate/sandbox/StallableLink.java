@@ -95,7 +95,7 @@ public final class StallableLink implements AutoCloseable {
 
     /**
      * Adds network latency: data arrives half of the round-trip time later in each direction. Unlike {@link #slowBy}, this
-     * does not limit throughput. A new connection also pays for the TCP handshake. Zero ends it.
+     * does not limit throughput. A new connection is also delayed by the TCP handshake. Zero turns latency off.
      */
     public void setRoundTrip(Duration time) {
         roundTrip = time;

@@ -126,7 +126,7 @@ public final class TopologyBuilder {
             starting.forEach((name, server) -> servers.put(name, server.join()));
             return servers;
         } catch (CompletionException e) {
-            throw e.getCause() instanceof SandboxException known ? known : new SandboxException("Cannot start", e);
+            throw e.getCause() instanceof SandboxException known ? known : new SandboxException("Cannot start the servers of the topology", e);
         } finally {
             starters.shutdown();
         }

@@ -56,7 +56,7 @@ public record Clusters(FleetLookup fleet, Changes changes, String keyPrefix, Con
         if (bytes(alias) > limit) {
             throw new Rejected(
                     ProblemCode.INVALID_BODY,
-                    "the alias has " + bytes(alias) + " bytes, too many to publish the primary under " + keyPrefix
+                    "the alias has " + bytes(alias) + " bytes, which is too long for a key under the prefix " + keyPrefix
                             + "; use at most " + limit);
         }
     }

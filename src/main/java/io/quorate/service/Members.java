@@ -51,7 +51,7 @@ public final class Members {
                 .orElse("");
     }
 
-    /** Appends the default port to an address that has none, and then puts a bare IPv6 address in brackets. */
+    /** Appends the default port to an address that has none. A bare IPv6 address is put in brackets first. */
     public static String withPort(String address, int defaultPort) {
         boolean isBareIpv6 = address.indexOf(':') != address.lastIndexOf(':') && !address.startsWith("[");
         boolean hasPort = !isBareIpv6 && address.lastIndexOf(':') > address.lastIndexOf(']');

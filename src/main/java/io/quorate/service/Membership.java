@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 /** Changes the members and the leader of the Raft cluster. Members are named by ID or address. */
 public record Membership(LocalMember local) {
 
-    /** The ID of the named member; an unknown name is left for Raft to refuse. */
+    /** The ID of the named member; an unknown name is returned unchanged, and Raft then refuses it. */
     public String id(String name) {
         return Members.byIdOrAddress(local.nodeCluster().status(), name, local.defaultPort())
                 .map(MemberStatus::id)

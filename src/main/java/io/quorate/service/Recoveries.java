@@ -88,7 +88,7 @@ public record Recoveries(FleetLookup fleet, Changes changes, Ports ports) {
                 .or(() -> SuccessorChain.of(failed, history.recoveries()))
                 .orElseThrow(() -> new Rejected(
                         ProblemCode.REFUSED,
-                        "No recovery is known that replaced " + failed + "; name the source to replicate from"));
+                        "No known recovery has replaced " + failed + "; name the source to replicate from"));
     }
 
     private RecoveryCommands commands(Requester requester, String description) {

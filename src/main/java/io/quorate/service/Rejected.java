@@ -18,7 +18,7 @@ public final class Rejected extends RuntimeException {
     private final String remedy;
     private final transient List<Cause.Detail> causes;
 
-    /** @param detail one sentence with the values seen */
+    /** @param detail one sentence that states the problem and the offending values */
     public Rejected(ProblemCode code, String detail) {
         this(code, detail, code.remedy());
     }

@@ -43,7 +43,7 @@ public final class AgentKeys {
             .doc("An unreachable agent is forgotten after this time.");
     public static final Key<Integer> STALE_SEED_FAIL_MINUTES = AREA.count("StaleSeedFailMinutes", 60)
             .unsupported(Status.Unsupported.AGENTS)
-            .doc("A seed without progress fails after this time.");
+            .doc("A seed (a data copy between agents) that makes no progress fails after this time.");
     public static final Key<Integer> SEED_ACCEPTABLE_BYTES_DIFF = AREA.integer("SeedAcceptableBytesDiff", 8192)
             .noEffect("orchestrator ignores it too.")
             .doc("Size difference accepted after a seed.");

@@ -12,8 +12,8 @@ public final class BackendKeys {
             .doc("Database that stores this node's state: `sqlite` (built in) or `mysql`.");
     public static final Key<String> SQLITE3_DATA_FILE = AREA.text("SQLite3DataFile")
             .restart()
-            .doc("Holds a backup of the state in the table `quorate_backup`; orchestrator's tables are untouched."
-                    + " A single node's journal is beside it: `NAME.db` gives `NAME-log.db`. `:memory:` stores nothing, unless"
+            .doc("SQLite file whose table `quorate_backup` holds a backup of the state; orchestrator's tables are untouched."
+                    + " A single node's journal is in the same directory: `NAME-log.db` for `NAME.db`. `:memory:` stores nothing, unless"
                     + " an earlier release left `quorate-log.db` in the working directory.");
     public static final Key<Boolean> SKIP_ORCHESTRATOR_DATABASE_UPDATE = AREA.flag(
                     "SkipOrchestratorDatabaseUpdate", false)
@@ -37,16 +37,17 @@ public final class BackendKeys {
     public static final Key<String> MYSQL_ORCHESTRATOR_CREDENTIALS_CONFIG_FILE = AREA.text(
                     "MySQLOrchestratorCredentialsConfigFile")
             .restart()
-            .doc("Option file with `user` and `password` under `[client]`; overrides the two keys" + " above.");
+            .doc("Option file with `user` and `password` under `[client]`; overrides"
+            + " `MySQLOrchestratorUser` and `MySQLOrchestratorPassword`.");
     public static final Key<Integer> MYSQL_ORCHESTRATOR_MAX_POOL_CONNECTIONS = AREA.count(
                     "MySQLOrchestratorMaxPoolConnections", 128)
             .restart()
             .doc("Maximum number of backend connections; 0 = no limit. `LogMode` `shared` uses one; the"
-                    + " other modes use up to four and need three.");
+                    + " other modes need at least three and use up to four.");
     public static final Key<Integer> MYSQL_ORCHESTRATOR_READ_TIMEOUT_SECONDS = AREA.count(
                     "MySQLOrchestratorReadTimeoutSeconds", 30)
             .restart()
-            .doc("How long to wait for an answer from the backend before dropping the connection; 0 = a" + " day.");
+            .doc("How long to wait for an answer from the backend before dropping the connection; 0 = one day.");
     public static final Key<Boolean> MYSQL_ORCHESTRATOR_REJECT_READ_ONLY = AREA.flag(
                     "MySQLOrchestratorRejectReadOnly", false)
             .restart()
@@ -71,7 +72,7 @@ public final class BackendKeys {
             .atLeast(-1)
             .from(Origin.PERCONA)
             .restart()
-            .doc("Largest packet to the backend in bytes, counted as 1 MiB at least; -1 or 0 = the"
+            .doc("Largest packet to the backend in bytes; values below 1 MiB are raised to 1 MiB; -1 or 0 = the"
                     + " server's limit.");
     public static final Key<Boolean> BACKEND_ALLOW_UNSAFE_DURABILITY = AREA.flag("BackendAllowUnsafeDurability", false)
             .from(Origin.QUORATE)
@@ -87,7 +88,7 @@ public final class BackendKeys {
             .from(Origin.QUORATE)
             .restart()
             .doc("Create a store although [another mode or backend](../backup.md#changing-the-mode-or-the-backend)"
-                    + " has left state behind. Needed for one start.");
+                    + " has left state behind. Needed only for the first start after the change.");
     public static final Key<Integer> MYSQL_CONNECT_TIMEOUT_SECONDS =
             AREA.count("MySQLConnectTimeoutSeconds", 2).atLeast(1).doc("Connect timeout for monitored servers.");
     public static final Key<Integer> MYSQL_CONNECTION_LIFETIME_SECONDS = AREA.count("MySQLConnectionLifetimeSeconds", 0)

@@ -88,11 +88,12 @@ public final class Catalogue {
         key.target().ifPresent(name -> {
             Key<?> target = get(name);
             if (target.type() != key.type() || !target.isCurrent()) {
-                throw new IllegalStateException(key.name() + " cannot stand for " + name);
+                throw new IllegalStateException(key.name() + " cannot be an alias of " + name
+                + ", which has another type, is obsolete or is itself an alias");
             }
         });
         if (key.type() == KeyType.WORD && !key.words().contains(key.defaultValue())) {
-            throw new IllegalStateException(key.name() + ": the default is not among its words");
+            throw new IllegalStateException(key.name() + ": the default is not one of the allowed words");
         }
     }
 

@@ -46,10 +46,10 @@ public final class ClassificationKeys {
             .restart()
             .doc("Replicas never suggested as control replicas for online schema changes.");
     public static final Key<Boolean> VERIFY_REPLICATION_FILTERS = AREA.flag("VerifyReplicationFilters", false)
-            .doc("Refuse to move a replica without filters below a server that has some.");
+            .doc("Refuse to move a replica without replication filters below a server that has such filters.");
     public static final Key<Boolean> LOWER_REPLICA_VERSION_ALLOWED = AREA.flag("LowerReplicaVersionAllowed", false)
             .from(Origin.PERCONA)
-            .doc("Let a replica follow a source of a newer major version; dry runs warn of it.");
+            .doc("Allow replication from a source of a newer major version; dry runs show a warning.");
     public static final Key<Integer> REASONABLE_REPLICATION_LAG_SECONDS = AREA.integer(
                     "ReasonableReplicationLagSeconds", 10)
             .doc("Lag above this, excluding any configured delay, is reported as a problem.");

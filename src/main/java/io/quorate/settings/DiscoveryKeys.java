@@ -14,7 +14,7 @@ public final class DiscoveryKeys {
                     + " sources sooner.");
     public static final Key<Integer> REASONABLE_INSTANCE_CHECK_SECONDS = AREA.count("ReasonableInstanceCheckSeconds", 1)
             .doc("The last probe result becomes stale when a probe has run for `InstancePollSeconds`"
-                    + " plus this time; at least 1.");
+                    + " plus this time. The minimum is 1.");
     public static final Key<Integer> STUCK_REPLICA_SECONDS = AREA.count("StuckReplicaSeconds", 90)
             .from(Origin.QUORATE)
             .doc("Report `StuckReplica` when a replica with pending work makes no progress for"
@@ -41,7 +41,7 @@ public final class DiscoveryKeys {
             .restart()
             .doc("Servers to discover at start-up, `host:port`. One per topology is enough.");
     public static final Key<Boolean> DISCOVER_BY_SHOW_SLAVE_HOSTS = AREA.flag("DiscoverByShowSlaveHosts", false)
-            .noEffect("That list is always read, and the process list adds replicas without `report_host`.")
+            .noEffect("Quorate always runs that statement, and finds replicas without `report_host` in the process list.")
             .doc("Find replicas with `SHOW REPLICAS`.");
     public static final Key<List<String>> DISCOVERY_IGNORE_REPLICA_HOSTNAME_FILTERS =
             AREA.hostPatterns("DiscoveryIgnoreReplicaHostnameFilters").doc("Replicas that discovery skips.");
@@ -67,12 +67,13 @@ public final class DiscoveryKeys {
     public static final Key<Integer> DEAD_INSTANCE_POLL_SECONDS_MAX = AREA.count("DeadInstancePollSecondsMax", 300)
             .in(ChronoUnit.SECONDS)
             .from(Origin.PERCONA)
-            .doc("Maximum backoff interval, at least `InstancePollSeconds`. If unset, it is raised to" + " match.");
+            .doc("Maximum backoff interval, at least `InstancePollSeconds`. The default is raised to"
+            + " `InstancePollSeconds` if that is larger.");
     public static final Key<Integer> DEAD_INSTANCE_DISCOVERY_MAX_CONCURRENCY = AREA.count(
                     "DeadInstanceDiscoveryMaxConcurrency", 0)
             .from(Origin.PERCONA)
             .doc("Maximum concurrent scheduled probes of unreachable servers, except sources and fenced"
-                    + " servers; 0 = 150.");
+                    + " servers; 0 selects a limit of 150.");
     public static final Key<Boolean> DEAD_INSTANCE_DISCOVERY_LOGS_ENABLED = AREA.flag(
                     "DeadInstanceDiscoveryLogsEnabled", false)
             .from(Origin.PERCONA)

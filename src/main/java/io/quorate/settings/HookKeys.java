@@ -32,7 +32,8 @@ public final class HookKeys {
                     "PostIntermediateMasterFailoverProcesses")
             .doc("Run after an intermediate source or Group Replication member is replaced.");
     public static final Key<List<?>> POST_FAILOVER_PROCESSES = AREA.commands("PostFailoverProcesses")
-            .doc("Run after every recovery that ends with a successor, following the two lists above.");
+            .doc("Run after every recovery that ends with a successor. `PostMasterFailoverProcesses` or"
+            + " `PostIntermediateMasterFailoverProcesses` run first.");
     public static final Key<List<?>> POST_UNSUCCESSFUL_FAILOVER_PROCESSES = AREA.commands(
                     "PostUnsuccessfulFailoverProcesses")
             .doc("Run after a recovery that ends without a successor.");
@@ -40,7 +41,7 @@ public final class HookKeys {
             AREA.commands("PostGracefulTakeoverProcesses").doc("Run at the end of a planned takeover.");
     public static final Key<Map<String, ?>> HOOK_SETS = AREA.hookSets("HookSets")
             .from(Origin.QUORATE)
-            .doc("Named sets of the lists above, selected by a cluster's"
+            .doc("Named sets of hook lists, selected by a cluster's"
                     + " [policy](../recovery/policies.md). A list that a set omits defaults to the top-level"
                     + " list.");
     public static final Key<List<?>> POST_TAKE_MASTER_PROCESSES = AREA.commands("PostTakeMasterProcesses")

@@ -80,10 +80,10 @@ public record Key<T>(
                 "a list of shell commands, such as [\"echo {failureType}\"], or of objects with \"command\" or \"url\"";
             case PATTERNS -> "a list of regular expressions, such as [\"^test-\"]";
             case HOST_PATTERNS -> "a list of IP addresses or regular expressions on host:port, such as [\"^test-\"]";
-            case CLUSTER_FILTERS -> "a list of cluster names, alias=NAME, alias~=EXPRESSION, expressions, or \"*\"";
+            case CLUSTER_FILTERS -> "a list of cluster names, alias=NAME, alias~=EXPRESSION, regular expressions, or \"*\"";
             case MAPPING -> "an object of strings, such as {\"a\": \"b\"}";
             case HOOK_SETS ->
-                "an object of sets of hooks, such as {\"billing\": {\"PostFailoverProcesses\": [\"echo done\"]}}";
+                "an object that maps names to hook sets, such as {\"billing\": {\"PostFailoverProcesses\": [\"echo done\"]}}";
         };
     }
 

@@ -17,7 +17,7 @@ public enum KeyType {
     /** {@link String}, a regular expression or empty. */
     PATTERN("pattern"),
     /** {@link java.util.List} of {@link String}. */
-    TEXTS("list of texts"),
+    TEXTS("list of strings"),
     /** {@link java.util.List} of {@link io.quorate.hooks.HookDefinition}: shell commands with placeholders, or webhooks. */
     COMMANDS("list of commands"),
     /** {@link java.util.List} of regular expressions, as text. */
@@ -29,10 +29,10 @@ public enum KeyType {
     /** {@link java.util.Map} from {@link String} to {@link String}, in the order of the file. */
     MAPPING("object"),
     /**
-     * {@link java.util.Map} from the name of a set to a {@link java.util.Map} from {@link io.quorate.hooks.HookPoint} to
-     * what {@link #COMMANDS} holds.
+     * {@link java.util.Map} of hook sets by name. Each set maps a {@link io.quorate.hooks.HookPoint} to a list of
+     * hooks, as in {@link #COMMANDS}.
      */
-    HOOK_SETS("object of lists of commands");
+    HOOK_SETS("object of hook sets");
 
     private final String label;
 

@@ -23,12 +23,12 @@ public final class ProcessKeys {
             .doc("Path prefix of the web UI and API behind a shared proxy, such as `/orchestrator`.");
     public static final Key<String> API_DIALECT = AREA.word("APIDialect", "orchestrator", "orchestrator", "ham4db")
             .from(Origin.QUORATE)
-            .doc("Whose [response envelope](api-v1.md#ham4db) `/api/` uses. Defaults to `ham4db` if a file has"
-                    + " a ham4db key or a name that begins with `ham4db`.");
+            .doc("The [response envelope](api-v1.md#ham4db) of `/api/`. Defaults to `ham4db` if a configuration file has"
+                    + " a ham4db key or a file name that begins with `ham4db`.");
     public static final Key<List<String>> RELOAD_CONFIG_DIRECTORIES = AREA.texts("ReloadConfigDirectories")
             .from(Origin.QUORATE)
             .restart()
-            .doc("Directories under which `reload-configuration?config=FILE` may read. If unset, those of the"
+            .doc("Directories under which `reload-configuration?config=FILE` may read. Defaults to the directories of the"
                     + " loaded files; an empty list allows none.");
     public static final Key<String> STATUS_ENDPOINT = AREA.text("StatusEndpoint", "/api/status")
             .restart()

@@ -10,7 +10,8 @@ public final class PseudoGtidKeys {
     public static final Key<Boolean> AUTO_PSEUDO_GTID = AREA.flag("AutoPseudoGTID", false)
             .restart()
             .doc("Inject Pseudo-GTID entries on the writable primary of each cluster that has a"
-                    + " position-based replica. Also sets the four keys below.");
+                    + " position-based replica. Also sets `PseudoGTIDPattern`,"
+                    + " `PseudoGTIDPatternIsFixedSubstring`, `PseudoGTIDMonotonicHint` and `DetectPseudoGTIDQuery`.");
     public static final Key<String> PSEUDO_GTID_PATTERN =
             AREA.text("PseudoGTIDPattern").doc("Regular expression that matches a Pseudo-GTID entry; empty = off.");
     public static final Key<Boolean> PSEUDO_GTID_PATTERN_IS_FIXED_SUBSTRING = AREA.flag(

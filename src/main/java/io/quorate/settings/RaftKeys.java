@@ -32,7 +32,7 @@ public final class RaftKeys {
     public static final Key<Integer> DEFAULT_RAFT_PORT = AREA.count("DefaultRaftPort", 10_008)
             .between(0, 65_535)
             .restart()
-            .doc("Port of raft addresses given without one; 0 = none is added.");
+            .doc("Port for Raft addresses that specify none; 0 = no port is added.");
     public static final Key<List<String>> RAFT_NODES = AREA.texts("RaftNodes")
             .restart()
             .doc("Raft addresses of all nodes, including this one. Use the same list on every node."
@@ -72,11 +72,11 @@ public final class RaftKeys {
             .restart()
             .doc(
                     "Size limit of the key-value store in MiB, with or without Raft; the limits of metadata and histories"
-                            + " follow from it. 0 = an eighth of the heap, at most 512. The smallest value among the nodes applies.");
+                    + " are derived from it. 0 = an eighth of the heap, at most 512. The smallest value among the nodes applies.");
     public static final Key<Integer> RAFT_KEEP_ENTRIES = AREA.count("RaftKeepEntries", 5_000)
             .from(Origin.QUORATE)
             .restart()
-            .doc("Entries kept behind a snapshot, so that a slightly lagging follower needs no"
+            .doc("Log entries retained after compaction, so that a slightly lagging follower needs no"
                     + " snapshot. Their size is also [limited](limits.md).");
     public static final Key<List<String>> RAFT_JOIN = AREA.texts("RaftJoin")
             .from(Origin.QUORATE)
@@ -90,7 +90,7 @@ public final class RaftKeys {
             .from(Origin.QUORATE)
             .restart()
             .doc("A node exits after its backend has been unwritable for this long, even when idle. A"
-                    + " leader transfers leadership after a sixth of the time. 0 = no check when idle.");
+                    + " leader transfers leadership after a sixth of this time. 0 = no check when idle.");
     public static final Key<Boolean> RAFT_TLS_ENABLED =
             AREA.flag("RaftTLSEnabled", false).from(Origin.QUORATE).restart().doc("Use mutual TLS for Raft traffic.");
     public static final Key<String> RAFT_TLS_PRIVATE_KEY_FILE = AREA.text("RaftTLSPrivateKeyFile")
@@ -116,7 +116,7 @@ public final class RaftKeys {
     public static final Key<Integer> PROBE_OWNERS_REPLICA = AREA.count("ProbeOwnersReplica", 1)
             .atLeast(1)
             .from(Origin.QUORATE)
-            .doc("How many nodes probe each other server when the work is shared.");
+            .doc("How many nodes probe each server without replicas when the work is shared.");
     public static final Key<Map<String, String>> PROBE_DATA_CENTER_FALLBACK = AREA.mapping("ProbeDataCenterFallback")
             .from(Origin.QUORATE)
             .doc("Maps a data center to the comma-separated data centers whose nodes probe its servers"

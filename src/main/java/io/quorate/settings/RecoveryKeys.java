@@ -33,8 +33,8 @@ public final class RecoveryKeys {
             .atLeast(1)
             .from(Origin.QUORATE)
             .perCluster("confirmationAttempts")
-            .doc("Consecutive failed probes or pings required before a recovery; several run each"
-                    + " second. A timeout, unlike a refused connection, always requires at least 2.");
+            .doc("Consecutive failed probes or pings required before a recovery. Several run each"
+            + " second. If they time out instead of being refused, at least 2 are always required.");
     public static final Key<Integer> FAILURE_CONFIRMATION_SECONDS = AREA.count("FailureConfirmationSeconds", 0)
             .from(Origin.QUORATE)
             .perCluster("confirmationSeconds")
@@ -43,7 +43,7 @@ public final class RecoveryKeys {
             .atLeast(1)
             .from(Origin.QUORATE)
             .perCluster("confirmationReplicas")
-            .doc("Replicas that must confirm a failure by losing their connection, capped at the"
+            .doc("How many replicas must confirm a failure by losing their connection, capped at the"
                     + " number of reachable replicas. A stopped replica does not confirm.");
     public static final Key<Integer> PRIMARY_STALL_SECONDS = AREA.count("PrimaryStallSeconds", 8)
             .from(Origin.QUORATE)
@@ -87,8 +87,8 @@ public final class RecoveryKeys {
             .from(Origin.QUORATE)
             .perCluster("fenceIsolatedPrimary")
             .doc(
-                    "A node that loses both quorum and the replicas in other data centers sets its local primary read-only,"
-                            + " and a failover waits for that. Needs `DataCenter`.");
+                    "A node that has no quorum and cannot reach the replicas in other data centers sets its local primary"
+                    + " read-only. A failover waits long enough for that to happen. Needs `DataCenter`.");
     public static final Key<Boolean> RECOVER_WRITABLE_REPLICAS = AREA.flag("RecoverWritableReplicas", false)
             .from(Origin.QUORATE)
             .perCluster("recoverWritableReplicas")
@@ -139,7 +139,7 @@ public final class RecoveryKeys {
                     + " only if the filters exclude no data that a primary needs.");
     public static final Key<Boolean> DETACH_LOST_REPLICAS_AFTER_MASTER_FAILOVER = AREA.flag(
                     "DetachLostReplicasAfterMasterFailover", true)
-            .doc("Detach replicas that cannot follow the new primary, so that they never reconnect to"
+            .doc("Detach replicas that cannot replicate from the new primary, so that they never reconnect to"
                     + " the old one.");
     public static final Key<Boolean> MASTER_FAILOVER_DETACH_REPLICA_MASTER_HOST = AREA.flag(
                     "MasterFailoverDetachReplicaMasterHost", false)
@@ -148,8 +148,8 @@ public final class RecoveryKeys {
     public static final Key<Integer> AWAIT_FAILED_PRIMARY_HOURS = AREA.count("AwaitFailedPrimaryHours", 24)
             .from(Origin.QUORATE)
             .restart()
-            .doc("How long after a failover `AutomaticRejoin` applies. The fence of the old primary does not expire;"
-                    + " with 0, it is set read-only only if it returns within a minute.");
+            .doc("How long after a failover `AutomaticRejoin` applies. The fence of the old primary does not expire."
+            + " With 0, the old primary is set read-only just once, and only if it returns within a minute.");
     public static final Key<String> AUTOMATIC_REJOIN = AREA.word("AutomaticRejoin", "never", "never", "attach", "clone")
             .from(Origin.QUORATE)
             .perCluster("onReturn")
@@ -208,7 +208,7 @@ public final class RecoveryKeys {
             .doc("An undecided vote is reported as a problem after this time.");
     public static final Key<List<String>> FAILURE_AGREEMENT_CODES = AREA.texts("FailureAgreementCodes")
             .from(Origin.QUORATE)
-            .doc("Analysis codes that need agreement; empty = all whose recovery replaces a server.");
+            .doc("Analysis codes that need agreement; empty = all codes whose recovery replaces a server.");
 
     private RecoveryKeys() {}
 }

@@ -1,8 +1,8 @@
 package io.quorate.settings;
 
 /**
- * Keys that occur in old files but were dropped by their programs long ago, or do not apply to Quorate. Their values
- * are ignored, whatever their type, so that they cannot make a file invalid.
+ * Keys that occur in old configuration files, but that orchestrator dropped long ago or that do not apply to Quorate.
+ * Their values are ignored, whatever their type, so that they cannot make a file invalid.
  */
 final class RetiredKeys {
 
@@ -35,45 +35,45 @@ final class RetiredKeys {
                 .doc("Length of the Pseudo-GTID coordinate history.");
         AREA.flag("PseudoGTIDPreferIndependentMultiMatch", false)
                 .noEffect(DROPPED)
-                .doc("Match each replica on its own.");
+                .doc("Match each replica separately by Pseudo-GTID.");
         AREA.count("MaxOutdatedKeysToShow", 0).noEffect(DROPPED).doc("Outdated entries listed on a page.");
-        AREA.flag("StatusSimpleHealth", true).noEffect(DROPPED).doc("Short answers of the status check.");
+        AREA.flag("StatusSimpleHealth", true).noEffect(DROPPED).doc("Return a short response from the status check.");
         AREA.texts("EnableAdaptor", "testdb")
                 .from(Origin.HAM4DB)
                 .noEffect("Only MySQL and MariaDB are monitored.")
                 .doc("Database types to monitor.");
         AREA.flag("AutoDiscover", false)
                 .from(Origin.HAM4DB)
-                .noEffect("Sources and replicas are always followed; the ignore filters narrow that down.")
-                .doc("Follow sources and replicas of a server.");
+                .noEffect("Quorate always discovers them; use the ignore filters to exclude servers.")
+                .doc("Discover the sources and replicas of a server.");
         AREA.texts("MonitorType", "Graphite")
                 .from(Origin.HAM4DB)
-                .noEffect("`GraphiteAddr` decides.")
+                .noEffect("Metrics are sent to Graphite if `GraphiteAddr` is set.")
                 .doc("Metrics destinations.");
         AREA.flag("rmem", true)
                 .from(Origin.HRAFTD)
-                .noEffect("An option of `quorate kv`, not of a file.")
-                .doc("Keep log and vote in memory only.");
+                .noEffect("Works only as a command-line option of `quorate kv`.")
+                .doc("Keep the Raft log and vote in memory only.");
         AREA.text("haddr")
                 .from(Origin.HRAFTD)
-                .noEffect("An option of `quorate kv`, not of a file.")
+                .noEffect("Works only as a command-line option of `quorate kv`.")
                 .doc("HTTP address.");
         AREA.text("raddr")
                 .from(Origin.HRAFTD)
-                .noEffect("An option of `quorate kv`, not of a file.")
+                .noEffect("Works only as a command-line option of `quorate kv`.")
                 .doc("Raft address.");
         AREA.text("rdir")
                 .from(Origin.HRAFTD)
-                .noEffect("An option of `quorate kv`, not of a file.")
+                .noEffect("Works only as a command-line option of `quorate kv`.")
                 .doc("Directory of the log and the list of peers.");
         AREA.text("rjoin")
                 .from(Origin.HRAFTD)
-                .noEffect("An option of `quorate kv`, not of a file.")
+                .noEffect("Works only as a command-line option of `quorate kv`.")
                 .doc("HTTP addresses of nodes to join.");
         AREA.text("iface")
                 .from(Origin.HRAFTD)
-                .noEffect("An option of `quorate kv`, not of a file.")
-                .doc("Network interface whose address is this node's.");
+                .noEffect("Works only as a command-line option of `quorate kv`.")
+                .doc("Network interface that provides this node's address.");
         AREA.text("hadv").from(Origin.HRAFTD).noEffect("hraftd ignores it too.").doc("Advertised HTTP address.");
         AREA.text("radv").from(Origin.HRAFTD).noEffect("hraftd ignores it too.").doc("Advertised Raft address.");
     }

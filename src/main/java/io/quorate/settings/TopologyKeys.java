@@ -51,7 +51,7 @@ public final class TopologyKeys {
                     "MySQLTopologyReadTimeoutSeconds", 600)
             .doc("Read timeout for other statements on a monitored server; 0 = the maximum, 20 days.");
     public static final Key<Integer> DEFAULT_INSTANCE_PORT =
-            AREA.port("DefaultInstancePort", 3306).restart().doc("Port of a server that is named without one.");
+            AREA.port("DefaultInstancePort", 3306).restart().doc("Port used when a server address has no port.");
     public static final Key<Boolean> USE_SUPER_READ_ONLY =
             AREA.flag("UseSuperReadOnly", false).doc("Set and clear `super_read_only` together with `read_only`.");
     public static final Key<String> REPLICATION_CREDENTIALS_QUERY = AREA.text("ReplicationCredentialsQuery")

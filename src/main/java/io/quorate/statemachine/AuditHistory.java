@@ -34,7 +34,7 @@ public record AuditHistory(List<AuditRecord> records, long nextId) {
         return new AuditHistory(all, id);
     }
 
-    /** Returns this instance if no record is older. */
+    /** Removes the records before the cutoff. Returns this instance if there are none. */
     AuditHistory withoutOlderThan(Instant oldest) {
         List<AuditRecord> kept =
                 records.stream().filter(r -> !r.at().isBefore(oldest)).toList();

@@ -59,8 +59,7 @@ public sealed interface ClusterChange extends Change {
     /**
      * Renames a cluster after a change of primary. The cluster keeps its ID, settings and alias override.
      *
-     * @param alias the cluster's alias, to be kept as an override because it would not be detected from the new
-     *     primary; empty if it would be detected
+     * @param alias the alias to store as an override; empty if discovery detects the same alias on the new primary
      */
     record Follow(String from, String to, String alias) implements ClusterChange {
         @Override

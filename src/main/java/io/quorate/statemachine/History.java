@@ -60,7 +60,7 @@ public enum History {
     }
 
     /**
-     * Removes the records that are older than {@code before}. Running operations are kept, as are recoveries that are
+     * Removes the records that are older than {@code cutoffTime}. Running operations are kept, as are recoveries that are
      * running, are within their block period, or still have a replica to repoint.
      */
     ReplicatedState trimmed(ReplicatedState state, Instant before, Instant now) {

@@ -9,7 +9,7 @@ import java.util.SortedSet;
 /** Changes to the key-value store. {@link Outcome.Done} carries the store's revision. */
 public sealed interface KeyValueChange extends Change {
 
-    /** The pairs that the change sets. */
+    /** The key-value pairs that the change sets. */
     SortedMap<String, String> puts();
 
     /**

@@ -67,11 +67,11 @@ final class KeyValueChangeCodec {
             }
         } catch (IndexOutOfBoundsException truncated) {
             throw new IllegalArgumentException(
-                    "cannot decode " + bytes.length + " bytes as a change of key-value pairs: they end early",
+                    "cannot decode " + bytes.length + " bytes as a key-value change: the input is truncated",
                     truncated);
         }
         throw new IllegalArgumentException("cannot decode " + bytes.length
-                + " bytes as a change of key-value pairs: it ends after " + in.position);
+                + " bytes as a key-value change: unexpected data after byte " + in.position);
     }
 
     private static final class Out {
@@ -180,7 +180,7 @@ final class KeyValueChangeCodec {
         private String text() {
             long length = number();
             if (length < 0 || length > bytes.length - position) {
-                throw new IndexOutOfBoundsException("a text of " + length + " bytes at " + position);
+                throw new IndexOutOfBoundsException("invalid string length " + length + " at offset " + position);
             }
             String text = new String(bytes, position, (int) length, StandardCharsets.UTF_8);
             position += (int) length;

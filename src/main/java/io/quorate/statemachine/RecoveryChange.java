@@ -131,7 +131,7 @@ public sealed interface RecoveryChange extends Change {
                 return Transition.refused(state, "recovery " + uid + " is not running in epoch " + epoch);
             }
             RecoveryRecord recovery = history.recovery(uid).orElseThrow();
-            return Transition.done(state.with(history.withRecoveries(own, r -> r.undertaking(undertaking))
+            return Transition.done(state.with(history.withRecoveries(own, r -> r.withIntent(undertaking))
                     .withStatuses(all -> undertaking
                             .successor()
                             .map(candidate -> all.promoting(recovery, candidate))

@@ -103,8 +103,8 @@ public record RecoveryHistory(
     }
 
     /**
-     * Gives a recovery without an intent that of the interrupted recovery which it replaced. A replacement commits its
-     * own intent only after its registration, and may be interrupted in between.
+     * If the recovery has no intent, returns it with the intent of the interrupted recovery that it replaced. A
+     * replacement commits its own intent only after its registration, and may be interrupted in between.
      */
     public RecoveryRecord withInheritedIntent(RecoveryRecord recovery) {
         if (recovery.undertaking().isPresent()) {
@@ -114,7 +114,7 @@ public record RecoveryHistory(
                 .filter(earlier -> isReplacedBy(earlier, recovery))
                 .findFirst()
                 .flatMap(replaced -> withInheritedIntent(replaced).undertaking())
-                .map(recovery::undertaking)
+                .map(recovery::withIntent)
                 .orElse(recovery);
     }
 
@@ -135,7 +135,7 @@ public record RecoveryHistory(
                 .map(RecoveryRecord::startedAt);
     }
 
-    /** Resolves what a user typed: a UID, or the number that messages show. */
+    /** Finds a recovery by its UID, or by the numeric ID that messages show. */
     public Optional<RecoveryRecord> byUidOrNumber(String text) {
         return recovery(text)
                 .or(() -> recoveries.stream()
@@ -159,7 +159,7 @@ public record RecoveryHistory(
                 .findFirst();
     }
 
-    /** Returns the server's active detection that is actionable, or that is not, as the argument says. */
+    /** Returns the server's active detection whose {@code isActionable} flag equals {@code actionable}. */
     public Optional<DetectionRecord> activeDetection(InstanceKey failed, boolean actionable, Instant now) {
         return IndexedList.of(detections, RecoveryHistory::detectionKeys).find(failed).stream()
                 .filter(d -> d.isActiveAt(now) && d.isActionable() == actionable)
@@ -223,7 +223,7 @@ public record RecoveryHistory(
     }
 
     /**
-     * Removes the records before {@code oldest}. Running and active records are kept, as are recoveries that still have
+     * Removes the records before {@code cutoff}. Running and active records are kept, as are recoveries that still have
      * a replica to repoint.
      */
     RecoveryHistory withoutOlderThan(Instant oldest, Instant now) {

@@ -10,7 +10,7 @@ import java.util.function.Function;
 
 /**
  * The whole replicated state, as one immutable value. The log produces it and snapshots store it. States from older
- * versions may lack the components from {@code registrations} on, which then default to empty.
+ * versions may lack {@code registrations} and the components after it, which then default to empty.
  *
  * @param fleet the monitored servers
  * @param notes downtimes, maintenance locks, promotion rules, tags and name overrides

@@ -43,7 +43,7 @@ public record RestoreRecoveries(
         return Formats.V3;
     }
 
-    /** The records and fences that the history lacks, as far as they fit its limits. */
+    /** The records and fences that the history lacks. Records that would exceed its size limits are left out. */
     public RestoreRecoveries missingFrom(RecoveryHistory history) {
         ServerStatuses statuses = history.servers();
         return new RestoreRecoveries(

@@ -188,7 +188,7 @@ public record ServerStatuses(SortedMap<InstanceKey, ServerStatus> byKey) {
     }
 
     /**
-     * Drops the statuses that last changed before {@code oldest}. A status is kept if its server is still monitored and
+     * Drops the statuses that last changed before {@code cutoff}. A status is kept if its server is still monitored and
      * has neither rejoined nor been released.
      */
     ServerStatuses withoutOlderThan(Instant oldest, Set<InstanceKey> known) {

@@ -233,8 +233,8 @@ public final class StateCodec {
         } catch (IOException e) {
             throw new IllegalArgumentException(
                     e instanceof InvalidTypeIdException unknown && unknown.getTypeId() != null
-                            ? "a change of the kind '" + unknown.getTypeId()
-                                    + "', which this version does not know: upgrade this node"
+                            ? "cannot decode a change of unknown kind '" + unknown.getTypeId()
+                                    + "': upgrade this node"
                             : "cannot decode " + bytes.length + " bytes as a " + type.getSimpleName() + ": "
                                     + e.getMessage(),
                     e);

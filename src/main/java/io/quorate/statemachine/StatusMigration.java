@@ -28,11 +28,14 @@ import java.util.stream.Stream;
  */
 public final class StatusMigration {
 
+    /** Stored text: the candidate became unreachable during its promotion and was fenced. */
     private static final String CANDIDATE_FENCED =
             " fell silent while it was being promoted, and may take writes: it is fenced, too";
+    /** Stored text: {@code offline_mode} was enabled on the server. */
     private static final String OFFLINE_MODE = ": turn away all clients but administrators";
     private static final String CAME_BACK = " came back";
     private static final String REJOINED = " rejoined";
+    /** Stored text: the automatic rejoin of the server was refused. */
     private static final String REJOIN_REFUSED = " does not rejoin by itself";
 
     /** Marks a status event that an upgraded node wrote as a timeline step. The name of the event follows. */

@@ -11,8 +11,8 @@ import java.util.SortedMap;
 import java.util.TreeSet;
 
 /**
- * Finds in the replicated state the servers that an operation or a recovery has finished with, or that have just become a
- * primary. Every node probes them at once, so that all nodes soon show the same topology.
+ * Finds the servers that took part in an operation or recovery that has just ended, or that have just become a primary.
+ * Every node probes them immediately, so that all nodes soon show the same topology.
  */
 final class ChangedServers {
 

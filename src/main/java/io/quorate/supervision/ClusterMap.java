@@ -15,8 +15,8 @@ import java.util.TreeSet;
 
 /**
  * Assigns servers to clusters. A cluster is named after its root, the server at the top of the replication chain. With
- * circular replication there is no root: the cluster keeps its name if that server is in the circle, and is otherwise
- * named after the lowest key in the circle. The additional channels of a multi-source replica do not merge clusters;
+ * circular replication there is no root: the cluster keeps its name if the server of that name is in the ring, and is
+ * otherwise named after the lowest key in the ring. The additional channels of a multi-source replica do not merge clusters;
  * they only make their sources known.
  *
  * <p>Not thread-safe. A change takes time in proportion to the subtree that moves.
@@ -28,7 +28,7 @@ final class ClusterMap {
     private final Map<InstanceKey, String> clusterOf = new HashMap<>();
 
     /**
-     * The additional sources of each multi-source replica, apart from its source in {@code above}.
+     * The additional sources of each multi-source replica, apart from its source in {@code sourceByReplica}.
      * {@code otherReplicas} is the reverse mapping.
      */
     private final Map<InstanceKey, Set<InstanceKey>> otherSources = new HashMap<>();
@@ -67,7 +67,7 @@ final class ClusterMap {
                 return replicas.isEmpty() ? null : replicas;
             });
         }
-        otherSources.compute(key, (k, former) -> sources.isEmpty() ? null : sources);
+        otherSources.compute(key, (k, formerSources) -> sources.isEmpty() ? null : sources);
         Set<InstanceKey> added = new HashSet<>();
         for (InstanceKey source : sources) {
             otherReplicas.computeIfAbsent(source, s -> new HashSet<>()).add(key);
@@ -117,7 +117,7 @@ final class ClusterMap {
         return Set.of();
     }
 
-    /** The cluster's name; empty for a server that was never placed nor named as a source. */
+    /** The cluster's name; empty for a server that was neither added nor named as a source. */
     Optional<String> clusterOf(InstanceKey key) {
         return Optional.ofNullable(clusterOf.get(key));
     }

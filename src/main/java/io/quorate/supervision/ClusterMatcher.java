@@ -63,9 +63,9 @@ public final class ClusterMatcher {
      * An observed topology.
      *
      * @param alias the alias that the topology has now
-     * @param claimedAlias the alias that the topology would have if no other cluster claimed it. This alias is never
-     *     recorded, because two clusters would then seem to own it, and would take it from each other when a primary
-     *     becomes unreachable
+     * @param claimedAlias the alias that the topology would have if no other cluster claimed it. It is never
+     * recorded, because two clusters would then own the same alias, which would move between them whenever a
+     * primary became unreachable
      * @param reachable the members whose last probe succeeded
      * @param wasReplaced whether a failover replaced the top server, and that server has not rejoined since
      * @param multiSourceReplicas the multi-source replicas, which are in several clusters and so do not identify this cluster
@@ -110,8 +110,8 @@ public final class ClusterMatcher {
     }
 
     /**
-     * A recorded cluster, and the observed topology ({@code home}) that appears to be that cluster. {@code shared} is
-     * the number of servers that the two have in common.
+     * A recorded cluster, and the observed topology that appears to be that cluster. {@code sharedServerCount} is the
+     * number of servers that the two have in common.
      */
     private record Claim(String name, Entry entry, Observed home, long shared) {
 
@@ -127,6 +127,7 @@ public final class ClusterMatcher {
 
     private final Supplier<String> ids;
     private Map<String, Since<Set<InstanceKey>>> memberships = Map.of();
+    /** By cluster ID, the name of the other topology that the cluster appears to have moved to. */
     private Map<String, Since<String>> homes = Map.of();
 
     /**

@@ -52,7 +52,7 @@ final class DiscoveryProposer {
         this.mailbox = mailbox;
     }
 
-    /** Proposes the servers that the probe names, unless they are already known or were recently forgotten. */
+    /** Proposes the related servers found by the probe, unless they are already known or were recently forgotten. */
     void proposeRelated(Instance instance, Set<InstanceKey> watched) {
         if (!log.leadership().isLeader()) {
             return;
@@ -69,7 +69,7 @@ final class DiscoveryProposer {
     }
 
     /**
-     * Proposes the collected servers as one batch. While {@code MAX_OPEN} proposals are open, further servers are only
+     * Proposes the collected servers as one batch. While {@code MAX_OPEN_PROPOSALS} proposals are open, further servers are only
      * collected, so that a large fleet is discovered in few commits.
      */
     private void proposeUnsent() {

@@ -29,9 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Collects the evidence that diagnoses lack, as often as the throttle allows: requests probes, and makes replicas
- * reconnect to their source. Only the leader forces reconnects, and only in clusters for which automatic recovery is
- * enabled.
+ * Collects missing evidence for diagnoses by requesting probes and by making replicas reconnect to their source. A
+ * throttle limits how often this happens. Only the leader forces reconnects, and only in clusters for which automatic
+ * recovery is enabled.
  *
  * <p>Used by one supervisor, on its thread; never blocks.
  */

@@ -27,7 +27,7 @@ final class ErrantCheck {
      * A replica that has transactions which its source's last probe lacks. They may be errant, or the source's probe
      * may just be older.
      *
-     * @param executed the replica's GTID set at the time {@code readBy}; to be compared with a later probe of the
+     * @param executed the replica's GTID set at the time {@code probedAt}; to be compared with a later probe of the
      *     source
      * @param verified an earlier GTID set of the replica, after which the source has already been probed
      */

@@ -14,13 +14,13 @@ import java.util.Map;
 
 /**
  * Finds the other members of a Group Replication group. Once the group has a new primary, they are in that primary's
- * topology, apart from the failed member and its asynchronous replicas.
+ * topology, while the failed member and its asynchronous replicas form a separate topology.
  */
 public final class GroupMembers {
 
     private GroupMembers() {}
 
-    /** The topology with those members of the failed server's group that this node knows. */
+    /** Returns the topology extended by the known members of the failed server's group. */
     public static Topology added(Topology topology, InstanceKey failed, FleetView view) {
         List<InstanceKey> others = topology.member(failed)
                 .flatMap(Member::instance)

@@ -22,10 +22,10 @@ final class Promotions {
     private Promotions() {}
 
     /**
-     * The observation without the source that the server has given up since. The observation of a reachable server is
-     * current, and is returned unchanged.
+     * Removes the source from the observation if the server has since been promoted. The observation of a reachable
+     * server is current, and is returned unchanged.
      *
-     * @param recoveries at least those that promoted the server, takeovers included
+     * @param recoveries must include every recovery and takeover that promoted the server
      */
     static Observation withoutReplacedSource(Observation seen, List<RecoveryRecord> recoveries) {
         return replacedBy(seen, recoveries)
@@ -64,8 +64,8 @@ final class Promotions {
     }
 
     /**
-     * If a promoted server failed before any probe saw it writable, marks it as having the semi-sync of the primary
-     * that it replaced. Otherwise the next failover would not enable semi-sync on its successor.
+     * If a promoted server failed before any probe saw it writable, copies the semi-sync source setting from the
+     * primary that it replaced. Otherwise the next failover would not enable semi-sync on its successor.
      *
      * @param known the latest observation of each server
      */

@@ -87,8 +87,8 @@ final class RecoveryScheduler {
     // ---- automatic recoveries
 
     /**
-     * Starts the announcements and recoveries that the diagnoses call for, and forgets the objections to failures that
-     * are over. Must be given all diagnoses of the cluster.
+     * Starts the announcements and recoveries that the diagnoses call for, and clears the block reasons of failures
+     * that are over. Must be given all diagnoses of the cluster.
      */
     void consider(List<Diagnosis> diagnoses, Topology topology, Instant now) {
         rearrangement.update(topology, now);
@@ -157,6 +157,7 @@ final class RecoveryScheduler {
                 .isPresent();
     }
 
+    /** Requests probes of servers whose source may be outdated. Returns whether the recovery must wait for them. */
     private boolean awaitsProbes(InstanceKey failed, Topology topology, Instant now) {
         Set<InstanceKey> stale = rearrangement.toProbe(
                 failed,
@@ -221,7 +222,7 @@ final class RecoveryScheduler {
         } else if (kind.replacesPrimary()
                 && evaluateGate(failure, kind, topology, gateState.relevantTo(kind), now)
                         .isAllowed()) {
-            // A cluster without a primary does not wait for a recovery that only moves replicas.
+            // Cancel recoveries that only move replicas, so that they cannot delay the failover.
             runner.cancelLesser(failure.key(), failure.clusterName(), kind);
         }
         return answer.isAllowed();
@@ -261,11 +262,11 @@ final class RecoveryScheduler {
                         .propose(new Acknowledge(
                                 new Acknowledge.Scope(Acknowledge.Scope.Kind.UID, earlier.uid()),
                                 "quorate",
-                                failure.key() + " has restarted since",
+                                failure.key() + " has restarted since this recovery",
                                 now)));
     }
 
-    /** Logs and publishes an objection only when it changes. */
+    /** Logs and publishes the reason why a recovery is blocked, but only when that reason changes. */
     private void reportObjection(FailureSummary failure, RecoveryKind kind, String objection, Instant now) {
         if (objection.equals(objections.put(failure.key(), objection))) {
             return;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
-/** The servers that a probe names: sources, replicas and Group Replication members. */
+/** The servers that a probe of one server reveals: its sources, replicas and Group Replication members. */
 final class RelatedServers {
 
     private RelatedServers() {}

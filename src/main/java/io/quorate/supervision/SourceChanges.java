@@ -21,7 +21,7 @@ final class SourceChanges {
      * Returns the servers to probe at once. If this server's source has changed, that is the whole cluster, unless
      * Quorate itself is moving the server and will probe the cluster afterwards.
      *
-     * @param known the latest observation of each server before {@code seen}
+     * @param known the latest observation of each server before {@code observation}
      */
     Set<InstanceKey> accept(Observation seen, Map<InstanceKey, Observation> known, ReplicatedState state) {
         InstanceKey key = seen.key();

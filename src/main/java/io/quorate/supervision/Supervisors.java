@@ -171,8 +171,8 @@ public final class Supervisors {
     }
 
     /**
-     * The observation of a multi-source replica as the listener should see it. If a recovery has left the replica
-     * behind, the result shows the channel of the recovered cluster; otherwise the observation is unchanged.
+     * The observation of a multi-source replica as the listener should see it. If the replica still has an open status
+     * from a recovery, the result shows the channel of the recovered cluster; otherwise the observation is unchanged.
      */
     private Observation recoveredClusterView(Observation observation) {
         InstanceKey key = observation.key();
@@ -220,7 +220,7 @@ public final class Supervisors {
     private void admit(Observation observation, Consumer<Observation> reply) {
         Optional<InstanceKey> ownName = observation.instance().map(Instance::key);
         if (ownName.isEmpty() || !observation.isLastCheckValid()) {
-            // Stops the prober again, unless the server is watched anyway.
+            // Stops the prober again, unless the server is already monitored.
             probers.watch(watched);
             reply.accept(observation);
             return;

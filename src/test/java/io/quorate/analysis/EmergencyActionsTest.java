@@ -16,8 +16,8 @@ class EmergencyActionsTest {
     private EmergencyThrottle throttle = EmergencyThrottle.NONE;
 
     /**
-     * Simulates a primary that hangs for {@code seconds} from second {@code since}. Returns the seconds at which
-     * replicas were reconnected.
+     * Simulates a primary that hangs for the given duration, beginning at the given second. Returns the seconds at
+     * which replicas were reconnected.
      */
     private List<Integer> reconnectTimes(int since, int seconds) {
         List<Integer> reconnected = new ArrayList<>();

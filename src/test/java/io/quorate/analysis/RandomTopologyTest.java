@@ -81,7 +81,7 @@ class RandomTopologyTest {
                     .toList();
             for (int i = 0; i + 1 < matching.size(); i++) {
                 assertThat(Rules.TABLE.comesBefore(matching.get(i), matching.get(i + 1)))
-                        .as(description + matching.get(i) + " and " + matching.get(i + 1) + " hold for " + member.key())
+                        .as(description + matching.get(i) + " and " + matching.get(i + 1) + " both match " + member.key())
                         .isTrue();
             }
         }));

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class RuleTableTest {
 
     private static Rule rule(DiagnosisCode code, DiagnosisCode... before) {
-        return Rule.rule(code).before(before).when(f -> true).describe("so it is");
+        return Rule.rule(code).before(before).when(f -> true).describe("test rule");
     }
 
     @Test
@@ -28,9 +28,9 @@ class RuleTableTest {
     void refusesCyclesAndDuplicateRules() {
         assertThatThrownBy(() -> RuleTable.of(
                         List.of(rule(UNREACHABLE_PRIMARY, DEAD_PRIMARY), rule(DEAD_PRIMARY, UNREACHABLE_PRIMARY))))
-                .hasMessageContaining("circle");
+                .hasMessageContaining("cycle");
         assertThatThrownBy(() -> RuleTable.of(List.of(rule(DEAD_PRIMARY), rule(DEAD_PRIMARY))))
-                .hasMessageContaining("two rows");
+                .hasMessageContaining("more than one rule");
     }
 
     @Test

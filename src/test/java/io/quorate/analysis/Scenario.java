@@ -20,7 +20,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A scenario file: a topology in text form and the expected output, such as its diagnoses.
+ * A scenario file: a topology in text form and the expected output, such as its diagnoses. A near miss differs from
+ * its base scenario by one line and must not produce the diagnosis code that the base scenario demonstrates.
  *
  * <pre>
  * # Description of the scenario.
@@ -50,7 +51,7 @@ public record Scenario(
 
     static final Path FOLDER = Path.of("src/test/resources/scenarios/analysis");
 
-    /** The topology at {@code earlier} before the time of the analysis. */
+    /** A topology that was observed {@code age} before the analysis. */
     public record Snapshot(Duration earlier, String topologyText) {}
 
     /** Reads the scenarios in the folder, sorted by file name. */
@@ -86,7 +87,7 @@ public record Scenario(
             }
         }
         if (parts.size() < 3) {
-            throw new IllegalArgumentException(name + ": head, topology and expectation are separated by ---");
+            throw new IllegalArgumentException(name + ": expected a header, a topology and the expected output, separated by --- lines");
         }
         List<Snapshot> snapshots = new ArrayList<>();
         for (int i = 1; i < parts.size() - 1; i++) {
@@ -146,7 +147,7 @@ public record Scenario(
         return Analyzer.analyze(topology(), analysisSettings(), withWrites(memory), Topologies.NOW);
     }
 
-    /** Adds as many failed write probes on the primary as a setting such as {@code failed-writes=2} specifies. */
+    /** Adds failed write probes of the primary. A setting such as {@code failed-writes=2} gives their number. */
     private AnalysisMemory withWrites(AnalysisMemory memory) {
         InstanceKey primary = topology().primary().orElseThrow().key();
         AnalysisMemory updated = memory;

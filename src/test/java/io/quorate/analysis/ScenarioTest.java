@@ -15,7 +15,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** Runs each file in {@code scenarios/analysis}. */
+/** Runs each file in {@code scenarios/analysis}. {@link Scenario} defines the file format and the term "near miss". */
 class ScenarioTest {
 
     private static final List<Scenario> SCENARIOS = Scenario.all(Scenario.FOLDER);
@@ -57,8 +57,8 @@ class ScenarioTest {
         StringBuilder text = new StringBuilder("\n" + Topologies.print(scenario.topology(), Topologies.NOW));
         for (Diagnosis d : diagnoses) {
             text.append(d).append(": ").append(d.actionability()).append('\n');
-            d.evidence().forEach(e -> text.append("  ").append(e).append('\n'));
-            d.emergencies().forEach(e -> text.append("  ").append(e).append('\n'));
+            d.evidence().forEach(evidence -> text.append("  ").append(evidence).append('\n'));
+            d.emergencies().forEach(action -> text.append("  ").append(action).append('\n'));
         }
         return text.toString();
     }

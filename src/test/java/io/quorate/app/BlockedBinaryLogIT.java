@@ -11,7 +11,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** A binary log rotation that waits for semi-sync blocks the status statement of a primary that is alive. */
+/** While a binary log rotation waits for semi-sync, the query for the running primary's binlog coordinates blocks. */
 class BlockedBinaryLogIT {
 
     @Test
@@ -41,7 +41,7 @@ class BlockedBinaryLogIT {
                 }
             });
 
-            FailoverFixture.waiting("probes succeed without coordinates")
+            FailoverFixture.waiting("probes succeed but return no binlog coordinates")
                     .until(() -> fixture.member(primary)
                             .instance()
                             .orElseThrow()

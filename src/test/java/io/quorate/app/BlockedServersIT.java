@@ -76,11 +76,11 @@ class BlockedServersIT {
                 fixture.awaitDiagnosis(primary, "MasterCannotWrite", "ReplacePrimaryThatCannotWrite");
                 FailoverFixture.waiting("a MasterCannotWrite detection is recorded")
                         .until(() -> fixture.detections().stream()
-                                .anyMatch(d -> d.failure().analysis().equals("MasterCannotWrite")));
+                                .anyMatch(detection -> detection.failure().analysis().equals("MasterCannotWrite")));
             }
             awaitDiagnosisCleared(fixture, DiagnosisCode.PRIMARY_CANNOT_WRITE);
             fixture.assertNothingWasDone();
-            assertThat(fixture.diagnoses()).noneMatch(d -> d.toString().contains("ErrantGTID"));
+            assertThat(fixture.diagnoses()).noneMatch(diagnosis -> diagnosis.toString().contains("ErrantGTID"));
         }
     }
 

@@ -24,9 +24,9 @@ class CandidateIT {
         try (FailoverFixture fixture = FailoverFixture.start(
                 distribution,
                 builder -> builder.replica(ReplicaSpec.named("delayed").delayedBy(Duration.ofHours(1)))
-                        .replica(ReplicaSpec.named("prompt")))) {
+                        .replica(ReplicaSpec.named("undelayed")))) {
             SandboxServer delayed = fixture.server("delayed");
-            SandboxServer undelayed = fixture.server("prompt");
+            SandboxServer undelayed = fixture.server("undelayed");
             fixture.awaitView(
                     "the node sees the configured delay",
                     cluster -> cluster.member(delayed.key())
@@ -59,7 +59,7 @@ class CandidateIT {
     }
 
     @EachVersion
-    @Tag("long") // Twin: sim.cases.CandidateTest
+    @Tag("long") // Also covered in the simulation by sim.cases.CandidateTest
     void aReplicaWithErrantTransactionsIsNotPromoted(ServerDistribution distribution) {
         try (FailoverFixture fixture = FailoverFixture.start(distribution, builder -> builder.replicas(2))) {
             SandboxServer errant = fixture.server("replica1");
@@ -90,7 +90,7 @@ class CandidateIT {
     }
 
     @EachVersion
-    @Tag("long") // Twin: sim.cases.CandidateTest
+    @Tag("long") // Also covered in the simulation by sim.cases.CandidateTest
     void skipsReplicasWithTheMustNotRule(ServerDistribution distribution) {
         try (FailoverFixture fixture = FailoverFixture.start(distribution, builder -> builder.replicas(3))) {
             fixture.setPromotionRule("replica1", PromotionRule.MUST_NOT);
@@ -105,7 +105,7 @@ class CandidateIT {
     }
 
     @EachVersion
-    @Tag("long") // Twin: sim.cases.CandidateTest
+    @Tag("long") // Also covered in the simulation by sim.cases.CandidateTest
     void changesNothingWhenEveryReplicaHasTheMustNotRule(ServerDistribution distribution) {
         try (FailoverFixture fixture = FailoverFixture.start(distribution, builder -> builder.replicas(2))) {
             fixture.setPromotionRule("replica1", PromotionRule.MUST_NOT);
@@ -122,7 +122,7 @@ class CandidateIT {
     }
 
     @EachVersion
-    @Tag("long") // Twin: sim.cases.CandidateTest
+    @Tag("long") // Also covered in the simulation by sim.cases.CandidateTest
     void aPreferredReplicaThatIsBehindCatchesUpAndIsPromoted(ServerDistribution distribution) {
         try (FailoverFixture fixture = FailoverFixture.start(distribution, builder -> builder.replicas(3))) {
             SandboxServer preferred = fixture.server("replica3");
@@ -147,7 +147,7 @@ class CandidateIT {
 
     /** Only the unreachable replica has the last rows. The failover must not wait for it indefinitely. */
     @EachVersion
-    @Tag("long") // Twin: sim.cases.CandidateTest
+    @Tag("long") // Also covered in the simulation by sim.cases.CandidateTest
     void givesUpOnTheMostAdvancedReplicaWhenItsNetworkStalls(ServerDistribution distribution) {
         try (FailoverFixture fixture = FailoverFixture.start(
                 distribution, builder -> builder.behindLinks().replicas(3))) {

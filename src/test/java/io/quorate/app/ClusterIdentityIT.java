@@ -93,7 +93,7 @@ class ClusterIdentityIT {
         }
     }
 
-    /** A cluster can get its id in the middle of discovery; its other servers are recorded up to 2 s later. */
+    /** A cluster can get its ID before discovery ends. Its remaining members are then recorded up to 2 s later. */
     private static void awaitAllRecorded(FailoverFixture fixture) {
         fixture.awaitView(
                 "all servers are recorded",

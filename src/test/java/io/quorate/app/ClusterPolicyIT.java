@@ -20,7 +20,7 @@ class ClusterPolicyIT {
 
     @Test
     void aClusterPolicyBlocksRecoveryUntilUnsetAndSelectsTheHookSet(@TempDir Path folder) throws Exception {
-        Path hookOutput = folder.resolve("told");
+        Path hookOutput = folder.resolve("hook-output");
         Map<String, Object> settings = Map.of(
                 "PostFailoverProcesses",
                 List.of("echo common >> " + hookOutput),
@@ -35,7 +35,7 @@ class ClusterPolicyIT {
             await(client.policies().set(id, Map.of("recoverPrimary", "false", "hookSet", "billing")));
             assertThat(await(client.clusters().readiness(id)).state()).isEqualTo("not_ready");
 
-            // Matches no server, but takes a backtracking matcher hours to find that out.
+            // This pattern matches no server, but a backtracking regex engine would need hours to evaluate it.
             await(client.policies().set(id, Map.of("neverPromote", ".*".repeat(30) + "x")));
             fixture.primary().kill();
             fixture.awaitLogged("is not recovered: the policy of the cluster", "recoverPrimary");

@@ -134,7 +134,7 @@ class CompleteDataIT {
         }
     }
 
-    /** Without strict mode, MariaDB's default, local transactions share sequence numbers with the primary's. */
+    /** With GTID strict mode off (MariaDB's default), errant transactions reuse the primary's sequence numbers. */
     @ParameterizedTest
     @CsvSource({"1", "60"})
     void rowsThatOnlyAnErrantMariaDbReplicaReceivedSurvive(int errantTransactions) {

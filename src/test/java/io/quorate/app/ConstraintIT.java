@@ -58,7 +58,7 @@ class ConstraintIT {
     }
 
     @Test
-    @Tag("long") // Twin: sim.cases.ConstraintTest
+    @Tag("long") // Also covered in the simulation by sim.cases.ConstraintTest
     void anIgnoredHostIsNotPromoted() {
         try (FailoverFixture fixture = start(servers -> Map.of(
                 "PromotionIgnoreHostnameFilters",
@@ -70,7 +70,7 @@ class ConstraintIT {
     }
 
     @Test
-    @Tag("long") // Twin: sim.cases.ConstraintTest
+    @Tag("long") // Also covered in the simulation by sim.cases.ConstraintTest
     void theOnlyReplicaInTheDataCenterOfThePrimaryIsPromoted() {
         try (FailoverFixture fixture = start(servers -> Map.of(
                 "PreventCrossDataCenterMasterFailover",
@@ -82,7 +82,7 @@ class ConstraintIT {
     }
 
     @Test
-    @Tag("long") // Twin: sim.cases.ConstraintTest
+    @Tag("long") // Also covered in the simulation by sim.cases.ConstraintTest
     void refusesAFailoverWhenAllReplicasAreInAnotherDataCenter() {
         try (FailoverFixture fixture = start(servers -> Map.of(
                 "PreventCrossDataCenterMasterFailover",
@@ -119,13 +119,13 @@ class ConstraintIT {
     void aReplicaWithoutLogReplicaUpdatesIsNotPromoted() {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_8_0,
-                builder -> builder.replica(ReplicaSpec.named("silent").with("log-replica-updates=OFF"))
-                        .replica(ReplicaSpec.named("telling")))) {
-            // A last row that only the other replica received would make the recovery unsuccessful.
+                builder -> builder.replica(ReplicaSpec.named("nonlogging").with("log-replica-updates=OFF"))
+                        .replica(ReplicaSpec.named("logging")))) {
+            // The recovery would be unsuccessful if only the non-logging replica had received the last row.
             fixture.awaitRows(1);
             fixture.load().stop();
-            SandboxTopology.awaitCaughtUp(fixture.server("telling"), fixture.primary(), Duration.ofSeconds(60));
-            assertFailsOverTo(fixture, "telling");
+            SandboxTopology.awaitCaughtUp(fixture.server("logging"), fixture.primary(), Duration.ofSeconds(60));
+            assertFailsOverTo(fixture, "logging");
         }
     }
 
@@ -146,7 +146,7 @@ class ConstraintIT {
     }
 
     @Test
-    @Tag("long") // Twin: sim.cases.ConstraintTest
+    @Tag("long") // Also covered in the simulation by sim.cases.ConstraintTest
     void refusesToPromoteAReplicaWithUnappliedRelayLogsIfConfigured() throws SQLException {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_8_0,
@@ -205,11 +205,11 @@ class ConstraintIT {
     void refusesAFailoverWhenTheLastRowsCannotBeCopiedFromTheirOnlyReplica() {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_8_0,
-                builder -> builder.replica(ReplicaSpec.named("silent").with("log-replica-updates=OFF"))
-                        .replica(ReplicaSpec.named("telling")),
+                builder -> builder.replica(ReplicaSpec.named("nonlogging").with("log-replica-updates=OFF"))
+                        .replica(ReplicaSpec.named("logging")),
                 Map.of("FailMasterPromotionOnKnownLoss", true))) {
-            SandboxServer withoutLogUpdates = fixture.server("silent");
-            SandboxServer withLogUpdates = fixture.server("telling");
+            SandboxServer withoutLogUpdates = fixture.server("nonlogging");
+            SandboxServer withLogUpdates = fixture.server("logging");
             FailoverFixture.stopReceiving(withLogUpdates);
             fixture.awaitRows(20);
             fixture.load().stop();
@@ -286,7 +286,7 @@ class ConstraintIT {
 
     /** With this setting, an external tool makes the new primary writable, triggered by hooks or a key-value store. */
     @Test
-    @Tag("long") // Twin: sim.cases.ConstraintTest
+    @Tag("long") // Also covered in the simulation by sim.cases.ConstraintTest
     void theNewPrimaryStaysReadOnlyWhenApplyPromotionIsOff() {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_8_0,

@@ -14,7 +14,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A primary under load dies, or hangs: a replica takes its place, and nothing a replica received is lost. */
+/** A primary dies or hangs under load. A replica is promoted, and no transaction that a replica received is lost. */
 class DeadPrimaryIT {
 
     @Test

@@ -33,7 +33,7 @@ class DoubleFailureIT {
     }
 
     @Test
-    @Tag("long") // Twin: sim.cases.DoubleFailureTest
+    @Tag("long") // Also covered in the simulation by sim.cases.DoubleFailureTest
     void promotesTheOnlySurvivingReplica() {
         try (FailoverFixture fixture = start()) {
             fixture.awaitRows(20);
@@ -49,7 +49,7 @@ class DoubleFailureIT {
     }
 
     @Test
-    @Tag("long") // Twin: sim.cases.DoubleFailureTest
+    @Tag("long") // Also covered in the simulation by sim.cases.DoubleFailureTest
     void promotesTheFirstReplicaToRestartAfterAllServersDied() {
         try (FailoverFixture fixture = start()) {
             fixture.awaitRows(20);

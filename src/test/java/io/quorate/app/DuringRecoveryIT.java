@@ -29,10 +29,10 @@ class DuringRecoveryIT {
 
     /** The replicas reconnect to the primary before the hook lets the recovery continue. */
     @EachVersion
-    @Tag("long") // Twin: sim.cases.DuringRecoveryTest
+    @Tag("long") // Also covered in the simulation by sim.cases.DuringRecoveryTest
     void thePrimaryKeepsItsRoleIfItRestartsWhileHooksRun(ServerDistribution distribution) {
         HookGate gate = new HookGate(folder);
-        Path hookOutput = folder.resolve("told");
+        Path hookOutput = folder.resolve("hook-output");
         try (FailoverFixture fixture = FailoverFixture.start(
                         distribution,
                         builder -> builder.replicas(2),
@@ -66,7 +66,7 @@ class DuringRecoveryIT {
         }
     }
 
-    /** The I/O threads are stopped, and the recovery waits for a locked replica that stays locked. */
+    /** The recovery has stopped the I/O threads and is waiting for a replica that a table lock blocks. */
     @EachVersion
     void thePrimaryKeepsItsRoleIfItRestartsWhileTheIoThreadsAreStopped(ServerDistribution distribution)
             throws SQLException {

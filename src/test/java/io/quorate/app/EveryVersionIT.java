@@ -53,7 +53,7 @@ class EveryVersionIT {
                 .count();
     }
 
-    /** A replica without replicas of its own, because the repair deletes its binary logs. */
+    /** Returns a replica that has no replicas of its own. The errant GTID repair deletes that replica's binary logs. */
     private static String leaf(RelocationFixture fixture) {
         return fixture.sourceOf("replica1").equals("primary") ? "replica2" : "replica1";
     }

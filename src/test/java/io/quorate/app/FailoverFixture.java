@@ -213,7 +213,7 @@ final class FailoverFixture implements AutoCloseable {
         return await(description).atMost(TIMEOUT).pollInterval(Duration.ofMillis(25));
     }
 
-    /** The node's view of the first primary's cluster; empty until it is discovered. */
+    /** The node's view of the original primary's cluster; empty until the node has discovered the cluster. */
     Optional<ClusterView> view() {
         return node.readModel().view().clusterOf(originalPrimary);
     }
@@ -278,7 +278,7 @@ final class FailoverFixture implements AutoCloseable {
         return new RecoveryAssertions(this, recovery);
     }
 
-    /** Waits until the server has this diagnosis and the reason of its actionability contains the given text. */
+    /** Waits until the server has this diagnosis and the reason for acting or not acting contains the given text. */
     void awaitDiagnosis(SandboxServer server, String code, String reason) {
         waiting(server + " is diagnosed " + code)
                 .untilAsserted(() -> assertThat(diagnoses()).anySatisfy(diagnosis -> {
@@ -333,8 +333,8 @@ final class FailoverFixture implements AutoCloseable {
     }
 
     /**
-     * Waits until probes of the server have failed continuously for this long. Callers pass much more than a diagnosis
-     * takes.
+     * Waits until probes of the server have failed continuously for this long. Callers pass a duration much longer
+     * than the node needs for a diagnosis.
      */
     void awaitFailingFor(SandboxServer server, Duration duration) {
         waiting("probes of " + server + " fail for " + duration).until(() -> {
@@ -356,7 +356,7 @@ final class FailoverFixture implements AutoCloseable {
     }
 
     /**
-     * Asserts that each replica is read-only and replicates directly from the first primary. Only for two-level
+     * Asserts that each replica is read-only and replicates directly from the original primary. Only for two-level
      * topologies.
      */
     void assertReplicasUntouched() {

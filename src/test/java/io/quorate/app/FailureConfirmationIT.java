@@ -19,7 +19,7 @@ class FailureConfirmationIT {
     private static final Duration OBSERVATION_PERIOD = Duration.ofSeconds(6);
 
     @EachVersion
-    @Tag("long") // Twin: sim.cases.FailureConfirmationTest
+    @Tag("long") // Also covered in the simulation by sim.cases.FailureConfirmationTest
     void aDeadPrimaryIsNotReplacedWhenAnOperatorHadStoppedAllReplicas(ServerDistribution distribution) {
         try (FailoverFixture fixture = FailoverFixture.start(distribution, builder -> builder.replicas(2))) {
             fixture.stopReplicas(fixture.servers().replicas());
@@ -41,7 +41,7 @@ class FailureConfirmationIT {
     }
 
     @EachVersion
-    @Tag("long") // Twin: sim.cases.FailureConfirmationTest
+    @Tag("long") // Also covered in the simulation by sim.cases.FailureConfirmationTest
     void anUnreachablePrimaryIsNotReplacedWhileAllReplicasAreStopped(ServerDistribution distribution) {
         try (FailoverFixture fixture = FailoverFixture.start(
                 distribution,
@@ -80,7 +80,7 @@ class FailureConfirmationIT {
     }
 
     @EachVersion
-    @Tag("long") // Twin: sim.cases.FailureConfirmationTest
+    @Tag("long") // Also covered in the simulation by sim.cases.FailureConfirmationTest
     void aDeadPrimaryIsReplacedWhenOneOfItsReplicasHadBeenStopped(ServerDistribution distribution) {
         try (FailoverFixture fixture = FailoverFixture.start(distribution, builder -> builder.replicas(3))) {
             SandboxServer stopped = fixture.server("replica2");

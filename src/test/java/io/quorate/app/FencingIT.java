@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Tests fencing and the cluster alias on servers that return after a failover or are rearranged by SQL. */
+/** Tests fencing and the cluster alias on servers that return after a failover or are reconfigured manually. */
 class FencingIT {
 
     private static FailoverFixture start(Map<String, ?> extraSettings) {
@@ -39,7 +39,7 @@ class FencingIT {
             SandboxServer c = fixture.server("replica2");
             awaitPrimary(fixture, a);
             c.kill();
-            waiting("C is unreachable").until(() -> !fixture.member(c).isLastCheckValid());
+            waiting("replica2 is unreachable").until(() -> !fixture.member(c).isLastCheckValid());
             a.kill();
             fixture.awaitHooksFinished(fixture.awaitRecovery());
             fixture.operator().acknowledgeAllRecoveries();
@@ -49,7 +49,7 @@ class FencingIT {
             a.start();
             c.start();
             fixture.awaitHealthy(a, 1);
-            waiting("A is fenced").until(a::isSeenReadOnly);
+            waiting("the original primary is fenced").until(a::isSeenReadOnly);
             for (int round = 0; round < 3; round++) {
                 assertPrimary(fixture, b);
                 fixture.awaitProbeRounds(1);
@@ -57,12 +57,12 @@ class FencingIT {
 
             a.kill();
             fixture.awaitFailingFor(a, Duration.ofSeconds(2));
-            assertThat(fixture.recoveries()).as("no failover of A onto C").hasSize(1);
+            assertThat(fixture.recoveries()).as("the fenced primary is not failed over to replica2").hasSize(1);
             fixture.node().restart();
             a.start();
-            waiting("A is fenced after its restart").until(a::isSeenReadOnly);
+            waiting("the original primary is fenced after its restart").until(a::isSeenReadOnly);
             a.execute("SET GLOBAL read_only = 0");
-            waiting("A is fenced again").until(a::isSeenReadOnly);
+            waiting("the original primary is fenced again").until(a::isSeenReadOnly);
             assertThat(fixture.operator().read("v2/fences").findValuesAsText("instance"))
                     .containsExactly(a.key().toString());
 
@@ -75,7 +75,7 @@ class FencingIT {
         }
     }
 
-    /** Which of the manual topology changes the node has seen when server A, the restored primary, dies. */
+    /** Which of the manual topology changes the node has seen when the reinstated original primary dies. */
     private enum ObservedChanges {
         EVERYTHING,
         ONLY_B,
@@ -101,7 +101,7 @@ class FencingIT {
                 round++;
                 RecoveryRecord previousRecovery = fixture.awaitRecovery(round);
                 a.start();
-                waiting("the recovery has fenced A")
+                waiting("the recovery has fenced the original primary")
                         .until(() -> fixture.steps(previousRecovery).stream()
                                 .anyMatch(step -> step.startsWith(a.key() + ": disconnect")));
                 fixture.operator().command("refresh/" + path(a));
@@ -155,7 +155,7 @@ class FencingIT {
             fixture.node().editConfiguration(Map.of("RecoverWritableReplicas", true));
             fixture.node().reload();
 
-            waiting("B is read-only").until(b::isSeenReadOnly);
+            waiting("replica1 is read-only").until(b::isSeenReadOnly);
             assertThat(fixture.writableServers()).containsExactly(fixture.primary());
         }
     }

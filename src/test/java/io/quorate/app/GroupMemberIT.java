@@ -63,7 +63,7 @@ class GroupMemberIT {
                         .isEqualTo(first.key().toString());
                 node.operator().disableRecoveries();
                 second.kill();
-                await("the why report names the global recovery switch as the obstacle")
+                await("the /why endpoint names the global recovery switch as the obstacle")
                         .atMost(TIMEOUT)
                         .untilAsserted(() -> {
                             JsonNode explanation = node.operator().forecast("why", second.key());

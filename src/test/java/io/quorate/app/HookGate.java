@@ -9,16 +9,16 @@ import java.nio.file.Path;
 final class HookGate {
 
     private final Path startedFile;
-    private final Path open;
+    private final Path releaseFile;
 
     HookGate(Path folder) {
-        this.startedFile = folder.resolve("begun");
-        this.open = folder.resolve("open");
+        this.startedFile = folder.resolve("started");
+        this.releaseFile = folder.resolve("open");
     }
 
     /** The shell command to configure as the hook. */
     String command() {
-        return "touch " + startedFile + "; for i in $(seq 600); do [ -e " + open
+        return "touch " + startedFile + "; for i in $(seq 600); do [ -e " + releaseFile
                 + " ] && exit 0; sleep 0.05; done; exit 1";
     }
 
@@ -28,7 +28,7 @@ final class HookGate {
 
     void open() {
         try {
-            Files.createFile(open);
+            Files.createFile(releaseFile);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -82,7 +82,7 @@ class IntermediateIT {
     }
 
     @Test
-    @Tag("long") // Twin: sim.cases.IntermediateTest
+    @Tag("long") // Also covered in the simulation by sim.cases.IntermediateTest
     void recoversAHungIntermediateSourceLikeADeadOne() {
         try (FailoverFixture fixture = start(ServerDistribution.MYSQL_8_0, true)) {
             fixture.server("middle").pause();
@@ -94,9 +94,9 @@ class IntermediateIT {
         }
     }
 
-    /** This order shortens the interruption for readers of the other replicas. */
+    /** Moving the delayed replica last shortens the interruption for readers of the other replicas. */
     @Test
-    @Tag("long") // Twin: sim.cases.IntermediateTest
+    @Tag("long") // Also covered in the simulation by sim.cases.IntermediateTest
     void aReplicaThatIsFarBehindMovesLast() {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_8_0,
@@ -124,7 +124,7 @@ class IntermediateIT {
 
     /** Simulates a firewall rule that admits Quorate but rejects the replicas. */
     @Test
-    @Tag("long") // Twin: sim.cases.IntermediateTest
+    @Tag("long") // Also covered in the simulation by sim.cases.IntermediateTest
     void movesReplicasAwayFromASourceThatOnlyQuorateCanReach() {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_8_0,
@@ -145,7 +145,7 @@ class IntermediateIT {
     }
 
     @Test
-    @Tag("long") // Twin: sim.cases.IntermediateTest
+    @Tag("long") // Also covered in the simulation by sim.cases.IntermediateTest
     void withoutASiblingPromotesAReplicaAndLeavesAStoppedReplicaStopped() {
         try (FailoverFixture fixture = start(ServerDistribution.MYSQL_8_0, false)) {
             fixture.awaitRows(20);
@@ -175,7 +175,7 @@ class IntermediateIT {
     }
 
     @Test
-    @Tag("long") // Twin: sim.cases.IntermediateTest
+    @Tag("long") // Also covered in the simulation by sim.cases.IntermediateTest
     void replacesAPrimaryThatDiesRightAfterAnIntermediateRecovery() {
         try (FailoverFixture fixture = start(ServerDistribution.MYSQL_8_0, true)) {
             fixture.awaitRows(20);
@@ -191,7 +191,7 @@ class IntermediateIT {
     }
 
     @Test
-    @Tag("long") // Twin: sim.cases.CancelledRecoveryTest
+    @Tag("long") // Also covered in the simulation by sim.cases.CancelledRecoveryTest
     void aPrimaryFailureCancelsARunningIntermediateRecovery() {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_8_0,
@@ -220,7 +220,7 @@ class IntermediateIT {
     }
 
     @Test
-    @Tag("long") // Twin: sim.cases.IntermediateTest
+    @Tag("long") // Also covered in the simulation by sim.cases.IntermediateTest
     void recoversAnIntermediateSourceThatDiesWithOneOfItsReplicas() {
         try (FailoverFixture fixture = start(ServerDistribution.MYSQL_8_0, true)) {
             fixture.awaitRows(20);
@@ -234,7 +234,7 @@ class IntermediateIT {
     }
 
     @Test
-    @Tag("long") // Twin: sim.cases.IntermediateTest
+    @Tag("long") // Also covered in the simulation by sim.cases.IntermediateTest
     void movesTheOnlyReplicaOfADeadIntermediateSource() {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_8_0,

@@ -36,7 +36,7 @@ class InterruptedDemoIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
-    /** Has a short name because the length of a socket path is limited. */
+    /** This folder has a short name because the length of a Unix socket path is limited. */
     private Path workFolder;
 
     private Path output;
@@ -152,7 +152,7 @@ class InterruptedDemoIT {
         assertThat(workFolder.resolve("tmp")).isEmptyDirectory();
         assertThat(output)
                 .content()
-                .contains("Killing the Raft leader", "has both rows", "One recovery, on ")
+                .contains("Killing the Raft leader", "has both rows", "Exactly one recovery ran, on ")
                 .doesNotContain(" INFO ")
                 .doesNotContain(" WARN ");
     }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An idle Raft node loses the database that holds its log. */
+/** An idle Raft node loses the database that holds its Raft log. */
 class JournalGoneIT {
 
     private static final ServerDistribution DISTRIBUTION = ServerDistribution.MYSQL_8_0;

@@ -10,7 +10,7 @@ import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** A node with the real driver, against simulated servers. */
+/** Runs a node with the real JDBC driver against many simulated servers. */
 class LargeFleetIT {
     private static final int CLUSTERS = 30;
     private static final int SERVERS = CLUSTERS * SimulatedFleet.CLUSTER_SIZE;

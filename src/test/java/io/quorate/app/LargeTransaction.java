@@ -28,7 +28,7 @@ final class LargeTransaction {
         return transaction;
     }
 
-    /** Kills the primary when this replica has received some of the rows. All of them would take about a minute. */
+    /** Kills the primary when this replica has received some of the rows. Sending all rows would take a minute. */
     void killWhileSendingTo(SandboxServer replica) {
         StallableLink link = primary.link().orElseThrow();
         long start = binaryLogPosition();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The JVM options that {@code bin/quorate} chooses, with a {@code java} that prints its arguments. */
+/** Checks the JVM options that {@code bin/quorate} chooses, using a fake {@code java} that prints its arguments. */
 class LauncherTest {
 
     private static final String TIER_OPTION = "-XX:TieredStopAtLevel=";
@@ -54,7 +54,7 @@ class LauncherTest {
                 .isEqualTo(Optional.ofNullable(level).map(TIER_OPTION::concat));
     }
 
-    /** The JVM would load a stale CDS archive, reject it without a message, and keep its memory. */
+    /** The JVM would load a stale CDS archive, silently reject it, and never release the memory that it used. */
     @ParameterizedTest
     @CsvSource({"true, lib", "false, target"})
     void replacesTheArchiveWhenTheJarHasAnotherModificationTime(boolean isPackage, String jarFolder)

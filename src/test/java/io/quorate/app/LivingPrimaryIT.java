@@ -39,7 +39,7 @@ class LivingPrimaryIT {
     }
 
     @Test
-    @Tag("long") // Twin: sim.cases.LivingPrimaryTest
+    @Tag("long") // Also covered in the simulation by sim.cases.RunningPrimaryTest
     void aReadOnlyPrimaryIsMadeWritableUnlessItIsInMaintenance() {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_8_0,
@@ -92,7 +92,7 @@ class LivingPrimaryIT {
         }
     }
 
-    /** Commits are waiting, but not yet for {@code ReasonableLockedSemiSyncMasterSeconds}. */
+    /** Commits are waiting, but for less than {@code ReasonableLockedSemiSyncMasterSeconds} so far. */
     @Test
     void aShortSemiSyncWaitIsOnlyDiagnosedAsAHypothesis() {
         try (FailoverFixture fixture = FailoverFixture.start(
@@ -165,7 +165,7 @@ class LivingPrimaryIT {
             fixture.operator().disableRecoveries();
             fixture.primary().kill();
             var received = fixture.receivedGtids(replicas);
-            FailoverFixture.waiting("the why report names the global recovery switch as the obstacle")
+            FailoverFixture.waiting("the /why endpoint names the global recovery switch as the obstacle")
                     .untilAsserted(() -> {
                         JsonNode explanation = fixture.operator()
                                 .forecast("why", fixture.primary().key());

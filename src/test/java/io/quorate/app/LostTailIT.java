@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * A primary restarts without its last transactions, as after a power loss without {@code sync_binlog}, and gives their
- * GTIDs to new ones.
+ * A primary restarts without its last transactions, as after a power loss without {@code sync_binlog}, and reuses
+ * their GTIDs for new transactions.
  */
 class LostTailIT {
 
@@ -84,7 +84,7 @@ class LostTailIT {
                 distribution, builder -> builder.replicas(2), Map.of("PreFailoverProcesses", List.of(gate.command())));
     }
 
-    /** Returns with the primary restarted and writable, and the recovery held in its hook. */
+    /** On return, the primary has restarted and is writable, and the recovery is still blocked in its hook. */
     private static void loseFiveRows(FailoverFixture fixture, HookGate gate, Path folder) throws Exception {
         SandboxServer primary = fixture.primary();
         Path copy = folder.resolve("copy");

@@ -47,7 +47,7 @@ class MultiSourceIT {
             Channel shop = fixture.awaitReplicationOver(SHOP_CHANNEL, fixture.shop.primary(), fixture.shop.primary());
             fixture.awaitReplicationOver(USERS_CHANNEL, fixture.users.primary(), fixture.users.primary());
             fixture.awaitRows(USERS_CHANNEL, usersSuccessor);
-            waiting("the replica is found below the second primary")
+            waiting("the node has discovered the replica of the users primary")
                     .until(() -> fixture.view().member(usersSuccessor.key()).isPresent());
             fixture.node.operator().setPromotionRule(fixture.multiSource.key(), "prefer");
 
@@ -190,7 +190,7 @@ class MultiSourceIT {
             Channel shop = fixture.awaitReplicationOver(SHOP_CHANNEL, fixture.shop.primary(), fixture.shop.primary());
             var shopId = fixture.awaitHealthy(fixture.shop.primary(), 3).id();
             var usersId = fixture.awaitHealthy(fixture.users.primary(), 3).id();
-            waiting("both clusters have recorded the replica")
+            waiting("the multi-source replica is recorded as a member of both clusters")
                     .until(() -> fixture.view().state().clusters().byName().values().stream()
                             .allMatch(entry -> entry.members().size() == 3));
 

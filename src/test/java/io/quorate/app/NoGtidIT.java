@@ -60,7 +60,7 @@ class NoGtidIT {
             assertThat(firstFailover.result().orElseThrow().method()).isEqualTo("MasterRecoveryPseudoGTID");
             assertThat(firstFailover.result().orElseThrow().lostReplicas()).isEmpty();
             behind.replication().start();
-            long lastRow = rows(fixture).max().orElseThrow();
+            long lastRow = highestRowIds(fixture).max().orElseThrow();
             SandboxServer primary = fixture.assertThatRecovery(firstFailover)
                     .replicatesToAllReplicas()
                     .hasRowsUpTo(lastRow)
@@ -77,7 +77,7 @@ class NoGtidIT {
             fixture.operator().setPromotionRule(preferred.key(), PromotionRule.PREFER.apiName());
             FailoverFixture.stopReceiving(preferred);
             primary.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (-1), (-2)");
-            FailoverFixture.waiting("three running replicas have row -2").until(() -> rows(fixture, -2) == 3);
+            FailoverFixture.waiting("three running replicas have row -2").until(() -> countReplicasWithRow(fixture, -2) == 3);
             primary.kill();
 
             RecoveryRecord secondFailover = fixture.awaitRecovery(2);
@@ -92,14 +92,14 @@ class NoGtidIT {
         }
     }
 
-    private static LongStream rows(FailoverFixture fixture) {
+    private static LongStream highestRowIds(FailoverFixture fixture) {
         return fixture.servers().replicas().stream()
                 .mapToLong(replica -> Long.parseLong(
                         replica.queryOne("SELECT MAX(id) FROM " + WriteLoad.TABLE + " WHERE id < 1000000")
                                 .orElseThrow()));
     }
 
-    private static long rows(FailoverFixture fixture, long number) {
+    private static long countReplicasWithRow(FailoverFixture fixture, long number) {
         return fixture.servers().replicas().stream()
                 .filter(SandboxServer::isRunning)
                 .filter(replica -> ServerInspector.of(replica).hasRow(number))

@@ -40,7 +40,7 @@ final class NumberedRows {
         primary.execute(statements.toArray(String[]::new));
     }
 
-    /** The statement for the next row, which is expected on every server from now on. */
+    /** Returns the INSERT for the next row. Later assertions expect that row on every server. */
     String nextInsert() {
         return "INSERT INTO " + TABLE + " VALUES (" + ++lastNumber + ")";
     }

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks the general log of real servers during failures that an observe-only node would otherwise act on. */
 class ObserveOnlyIT {
 
-    /** Reads and session settings. Deliberately independent of the node's own filter. */
+    /** Matches reads and session settings. Deliberately independent of the node's own filter. */
     private static final String READ_ONLY_SQL =
             "(?is)\\s*(/\\*.*?\\*/)?\\s*(SELECT|SHOW|SET (SESSION (autocommit|TRANSACTION (ISOLATION LEVEL REPEATABLE READ, )?READ ONLY)|NAMES|autocommit|character_set_results|sql_mode))\\b(?:[^;']++|'[^']*+')*+;?\\s*";
 
@@ -197,12 +197,12 @@ class ObserveOnlyIT {
             assertThat(statements(server))
                     .isNotEmpty()
                     .filteredOn(sql -> !sql.matches(READ_ONLY_SQL))
-                    .as("changes on %s", server)
+                    .as("modifying statements on %s", server)
                     .isEmpty();
         }
     }
 
-    /** The statements of the topology account. */
+    /** The statements that Quorate's topology account ran, according to the server's general log. */
     private List<String> statements(SandboxServer server) throws IOException {
         Set<String> connections = new HashSet<>();
         List<String> statements = new ArrayList<>();

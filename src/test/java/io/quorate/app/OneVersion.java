@@ -8,7 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * For a test in which nothing depends on the server's version. It runs on one version, except in the {@code full}
+ * Marks a test that does not depend on the server version. The test runs on one version, except in the {@code full}
  * profile, where it runs like an {@link EachVersion} test.
  */
 @Target(ElementType.METHOD)

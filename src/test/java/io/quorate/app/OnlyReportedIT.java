@@ -32,7 +32,7 @@ class OnlyReportedIT {
             1);
 
     @Test
-    @Tag("long") // Twin: sim.cases.OnlyReportedTest
+    @Tag("long") // Also covered in the simulation by sim.cases.DiagnosisOnlyTest
     void aReachablePrimaryKeepsItsRoleWhenItsReplicasFail() {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_8_0,
@@ -50,7 +50,7 @@ class OnlyReportedIT {
     }
 
     @Test
-    @Tag("long") // Twin: sim.cases.OnlyReportedTest
+    @Tag("long") // Also covered in the simulation by sim.cases.DiagnosisOnlyTest
     void anIntermediateSourceKeepsItsReplicasUnlessOneConfirmsTheFailure() {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_8_0,
@@ -82,7 +82,7 @@ class OnlyReportedIT {
 
     /** The replicas stay connected but are blocked by a table lock, as during a backup. */
     @Test
-    @Tag("long") // Twin: sim.cases.OnlyReportedTest
+    @Tag("long") // Also covered in the simulation by sim.cases.DiagnosisOnlyTest
     void unreachableSourcesKeepTheirConnectedButLaggingReplicas() throws SQLException {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_8_0,

@@ -76,7 +76,7 @@ public final class OperatorClient {
     }
 
     /**
-     * Returns the recovery forecast for this server, or a missing node if there is none.
+     * Returns the recovery forecast for this server, or a {@code MissingNode} if there is none.
      *
      * @param endpoint {@code readiness} while the server is running, {@code why} after it has failed
      */

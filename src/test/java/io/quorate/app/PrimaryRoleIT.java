@@ -123,7 +123,7 @@ class PrimaryRoleIT {
             SandboxServer oldPrimary = fixture.primary();
             SandboxServer target = fixture.server("replica1");
             assertThat(takeOver(fixture).path("Code").asText())
-                    .as("the query fails")
+                    .as("ReplicationCredentialsQuery fails because its table is missing")
                     .isEqualTo("ERROR");
             oldPrimary.execute(
                     "CREATE DATABASE IF NOT EXISTS meta",
@@ -140,7 +140,7 @@ class PrimaryRoleIT {
             oldPrimary.execute("UPDATE meta.account SET secret = 'wrong'");
             SandboxTopology.awaitCaughtUp(target, oldPrimary, TIMEOUT);
             assertThat(takeOver(fixture).toString())
-                    .as("the trial connection fails")
+                    .as("the test connection with the wrong password fails")
                     .contains("ERROR", "1045");
             fixture.assertNothingWasDone();
 
@@ -172,7 +172,7 @@ class PrimaryRoleIT {
                 startIdle(version, 2, Map.of("ReplicationCredentialsQuery", "SELECT 'repl', 'repl'"))) {
             SandboxServer firstPrimary = fixture.primary();
             SandboxServer secondPrimary = fixture.server("replica1");
-            // MariaDB does not let the documented account start the scheduler.
+            // MariaDB does not let an account with the documented grants start the event scheduler.
             fixture.servers()
                     .replicas()
                     .forEach(replica ->

@@ -14,7 +14,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Roles, the trial connection, old I/O errors and replica timeouts on real servers. */
+/** Tests SQL roles, the replication credentials check, stale I/O errors and replica timeouts on real servers. */
 @Tag("long")
 class PromotionChecksIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);

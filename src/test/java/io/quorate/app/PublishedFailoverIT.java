@@ -31,7 +31,7 @@ class PublishedFailoverIT {
 
     @Test
     void publishesTheSuccessorInEveryStoreAndRecordsItInTheTimeline(@TempDir Path folder) throws Exception {
-        Path hookOutput = folder.resolve("seen");
+        Path hookOutput = folder.resolve("hook-output");
         try (EtcdServer etcd = EtcdServer.start(folder);
                 TestingServer zooKeeper = new TestingServer(true);
                 CuratorFramework zooKeeperClient =
@@ -93,10 +93,10 @@ class PublishedFailoverIT {
     }
 
     private static void awaitPublished(String primary, FakeConsul consul, Callable<String> zooKeeperValue) {
-        await(primary + " in Consul")
+        await(primary + " is published in Consul")
                 .atMost(TIMEOUT)
                 .until(() -> consul.value("dc1", PRIMARY_KV_KEY).equals(Optional.of(primary)));
-        await(primary + " in ZooKeeper")
+        await(primary + " is published in ZooKeeper")
                 .atMost(TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> zooKeeperValue.call().equals(primary));

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What readiness and a failover report when an assumption behind their guarantees is false on real servers. */
+/** Checks what the readiness report and a failover say when real servers violate one of their assumptions. */
 class ReadinessAssumptionsIT {
 
     private static final ServerDistribution MARIADB = ServerDistribution.MARIADB_11_4;
@@ -177,7 +177,7 @@ class ReadinessAssumptionsIT {
     }
 
     private static void awaitWarning(FailoverFixture fixture, String kind, SandboxServer server, String expectedText) {
-        waiting("the warning " + kind)
+        waiting("readiness reports the warning " + kind)
                 .untilAsserted(() -> assertThat(readinessSummary(fixture).path("warnings"))
                         .anySatisfy(warning -> {
                             assertThat(warning.path("kind").asText()).isEqualTo(kind);

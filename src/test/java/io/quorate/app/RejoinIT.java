@@ -66,7 +66,7 @@ class RejoinIT {
     }
 
     @Test
-    @Tag("long") // Twin: sim.cases.RejoinTest
+    @Tag("long") // Also covered in the simulation by sim.cases.RejoinTest
     void automaticRejoinAttachesTheFormerPrimaryAndALostReplica() {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_8_0, builder -> builder.replicas(3), Map.of("AutomaticRejoin", "attach"))) {
@@ -207,7 +207,7 @@ class RejoinIT {
         assertThat(promoted.queryOne(contentsQuery)).isPresent().isEqualTo(formerPrimary.queryOne(contentsQuery));
     }
 
-    /** Sandbox servers have no supervisor, so the test must restart the server after the clone. */
+    /** No process supervisor restarts a sandbox server, so the test must restart the server after the clone. */
     @Test
     void rejoinByCloneReplacesTheFormerPrimarysDataWithTheSuccessors() {
         try (FailoverFixture fixture =
@@ -234,7 +234,7 @@ class RejoinIT {
                             .read(rejoinPath(formerPrimary) + "?clone=true")
                             .path("Message")
                             .asText())
-                    .contains("CLONE_ADMIN", "GRANT it to the topology account");
+                    .contains("CLONE_ADMIN", "GRANT that privilege to the topology account");
             assertThat(formerPrimary.queryOne("SHOW DATABASES LIKE 'lonely'")).isPresent();
 
             formerPrimary.execute("SET GLOBAL super_read_only = 0", "GRANT CLONE_ADMIN ON *.* TO quorate@'%'");

@@ -108,7 +108,7 @@ class RelocationIT {
                             "ALTER USER 'lowly'@'%' ACCOUNT LOCK",
                             "SET GLOBAL super_read_only = 1");
             String message = fixture.expectRefusal("relocate/%s/%s", "low", "replica1");
-            assertThat(message).contains("verify replication").contains("; then: stop replication, replicate from ");
+            assertThat(message).contains("verify replication").contains("; rollback: stop replication, replicate from ");
             assertThat(fixture.sourceOf("low")).isEqualTo("primary");
             fixture.assertConsistent();
             fixture.assertChecksumsMatch();

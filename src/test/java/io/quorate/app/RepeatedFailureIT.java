@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class RepeatedFailureIT {
 
     @Test
-    @Tag("long") // Twin: sim.cases.RepeatedFailureTest
+    @Tag("long") // Also covered in the simulation by sim.cases.RepeatedFailureTest
     void aSecondFailoverIsBlockedUntilTheFirstIsAcknowledged() {
         try (FailoverFixture fixture =
                 FailoverFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(3))) {
@@ -62,7 +62,7 @@ class RepeatedFailureIT {
 
     /** The node may not yet have probed the new primary since its source was removed. */
     @Test
-    @Tag("long") // Twin: sim.cases.RepeatedFailureTest
+    @Tag("long") // Also covered in the simulation by sim.cases.RepeatedFailureTest
     void aServerThatHangsRightAfterItsPromotionIsReplacedToo() {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_8_0, builder -> builder.replicas(3), Map.of("PrimaryStallSeconds", 0))) {
@@ -79,11 +79,11 @@ class RepeatedFailureIT {
     }
 
     /**
-     * The slow link makes the new primary hang while the recovery reads its binlog coordinates, before any replica has
-     * connected.
+     * The slow link lets the test pause the new primary while the recovery is still reading its binlog coordinates,
+     * before any replica has connected.
      */
     @Test
-    @Tag("long") // Twin: sim.cases.RepeatedFailureTest
+    @Tag("long") // Also covered in the simulation by sim.cases.RepeatedFailureTest
     void aNewPrimaryThatHangsBeforeAnyReplicaConnectsIsReplaced() {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_8_0,
@@ -103,7 +103,7 @@ class RepeatedFailureIT {
         }
     }
 
-    /** Hangs the promoted server, acknowledges its promotion, and asserts that a second failover replaces it. */
+    /** Pauses the promoted server, acknowledges the first recovery, and asserts that a second failover replaces it. */
     private static void assertReplacedWhenItHangs(SandboxServer promoted, FailoverFixture fixture) {
         promoted.pause();
         try {

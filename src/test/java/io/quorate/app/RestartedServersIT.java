@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The node detects and repairs the replication state that a server loses or regains in a restart. */
+/** The node detects and repairs replication settings and state that a server restart has changed. */
 class RestartedServersIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(100);
@@ -48,7 +48,7 @@ class RestartedServersIT {
                     "SET GLOBAL rpl_semi_sync_master_timeout = 3600000",
                     "SET GLOBAL rpl_semi_sync_master_wait_point = AFTER_SYNC",
                     "SET GLOBAL rpl_semi_sync_master_enabled = 1",
-                    // MariaDB lets only SUPER start the scheduler.
+                    // MariaDB requires the SUPER privilege to start the event scheduler.
                     "GRANT SUPER ON *.* TO quorate");
             awaitRecordedSemiSync(fixture);
             fixture.node().restart(Map.of("RecoverNonWriteableMaster", true));
@@ -212,7 +212,7 @@ class RestartedServersIT {
     }
 
     private static void awaitRecordedSemiSync(FailoverFixture fixture) {
-        waiting("the node has recorded the primary's semi-sync")
+        waiting("the node has recorded the primary's semi-sync settings")
                 .ignoreExceptions()
                 .until(() -> lastKnownPrimary(fixture).profile().semiSync().sourceEnabled()
                         && fixture.member(fixture.primary())

@@ -28,7 +28,7 @@ public final class RetryingWriter implements AutoCloseable {
 
     private final List<Connection> connections = new ArrayList<>();
     private final List<Long> acknowledged = new ArrayList<>();
-    private final Thread thread = new Thread(this::write, "restless-writer");
+    private final Thread thread = new Thread(this::write, "retrying-writer");
     private volatile boolean isStopped;
     private int connectionIndex;
     private long refusals;

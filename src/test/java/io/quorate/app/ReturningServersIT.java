@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 class ReturningServersIT {
 
-    /** After a crash, MariaDB then removes from its binary log the commits that were still waiting for a replica. */
+    /** With these options, MariaDB's crash recovery removes unacknowledged commits from the binary log. */
     private static final String[] TRUNCATE_AFTER_CRASH_OPTIONS = {
         "init-rpl-role=SLAVE", "sync-binlog=1", "innodb-flush-log-at-trx-commit=1"
     };
@@ -100,8 +100,8 @@ class ReturningServersIT {
             }
             cluster.originalPrimary.kill();
             assertThat(acknowledged.join()).isFalse();
-            // Because they are stopped meanwhile, the replicas take the new transaction for the old one with the same
-            // GTID and report no error.
+            // The replicas are stopped while the primary reuses the GTID. They therefore mistake the new transaction
+            // for the truncated transaction and report no error.
             cluster.fixture.stopReplicas(List.of(cluster.replica1, cluster.replica2));
 
             cluster.originalPrimary.start();
@@ -182,7 +182,7 @@ class ReturningServersIT {
         }
     }
 
-    // https://github.com/signal18/replication-manager/issues/1696, with the report's two servers
+    // https://github.com/signal18/replication-manager/issues/1696, with two servers as in that issue
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void recordsTheLossWhenTheOnlyReplicaLosesItsRelayLogs(boolean isSemiSync) {
@@ -300,7 +300,7 @@ class ReturningServersIT {
         }
     }
 
-    /** Stops both I/O threads, and returns when the insertion of -1 waits for their acknowledgement. */
+    /** Stops both I/O threads, and returns once the INSERT of row -1 is waiting for a semi-sync acknowledgement. */
     private static CompletableFuture<Boolean> blockCommit(ThreeServerFixture cluster) {
         stopReceiving(cluster.replica1);
         stopReceiving(cluster.replica2);

@@ -42,7 +42,7 @@ final class ServerInspector {
                 .map(column ->
                         column + "=" + server.replication().status(column).orElse("-"))
                 .collect(Collectors.joining(", "));
-        return server + " from " + server.replication().source() + ": " + status + ", has " + receivedGtids();
+        return server + " replicates from " + server.replication().source() + ": " + status + ", received GTIDs: " + receivedGtids();
     }
 
     boolean isReadOnly() {

@@ -12,7 +12,8 @@ import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs single-server operations over HTTP under load. Afterwards replication must continue and the data must be equal.
+ * Runs single-server operations over HTTP under load. Afterwards, replication must still be running and all
+ * servers must have the same data.
  */
 class ServerOperationsIT {
 
@@ -114,7 +115,8 @@ class ServerOperationsIT {
                     .atMost(TIMEOUT)
                     .until(() -> !broken.replication().isRunning());
             if (distribution.isMariaDb()) {
-                // The documented account lacks the required privilege. The threads that were running are restarted.
+                // The account that the manual recommends lacks the privilege to skip a transaction (error 1227).
+                // After the refusal, Quorate restarts the replication threads that were running.
                 assertThat(fixture.expectRefusal("skip-query/%s", "replica1")).contains("1227");
                 broken.execute("STOP SLAVE", "SET GLOBAL sql_slave_skip_counter = 1", "START SLAVE");
             } else {
@@ -129,7 +131,8 @@ class ServerOperationsIT {
     }
 
     /**
-     * Inserts a row on the replica before it is replicated. On MySQL, also adds a foreign GTID whose UUID sorts last.
+     * Inserts the same row on the replica and then on the primary. On MySQL, also gives the replica a GTID of an
+     * unrelated server, whose UUID sorts last.
      */
     private static void causeDuplicateKeyError(RelocationFixture fixture, ServerDistribution distribution) {
         SandboxServer broken = fixture.server("replica1");

@@ -16,7 +16,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A primary that stalls keeps its role, and its replicas do not have to wait out their connect retry of 60 s. */
+/** A primary that stalls is not replaced, and its replicas reconnect before their 60 s retry interval has passed. */
 class StallIT {
 
     private static final Duration LESS_THAN_CONNECT_RETRY = Duration.ofSeconds(30);
@@ -41,7 +41,7 @@ class StallIT {
     }
 
     @Test
-    @Tag("long") // Twin: sim.cases.StallTest
+    @Tag("long") // Twin test in the simulation: sim.cases.StallTest
     void aPrimaryThatDiesWhileItsReplicasWaitToRetryIsReplaced() {
         try (FailoverFixture fixture = FailoverFixture.start(
                 TestServers.failoverVersions().get(0),
@@ -60,7 +60,7 @@ class StallIT {
     }
 
     @Test
-    @Tag("long") // Twin: sim.cases.StallTest
+    @Tag("long") // Twin test in the simulation: sim.cases.StallTest
     void anAsynchronousPrimaryKeepsItsRoleAfterAShortStall() {
         try (FailoverFixture fixture =
                 FailoverFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(2))) {
@@ -69,7 +69,7 @@ class StallIT {
     }
 
     @Test
-    @Tag("long") // Twin: sim.cases.StallTest
+    @Tag("long") // Twin test in the simulation: sim.cases.StallTest
     void semiSyncCommitsContinueAfterAStallWithinTheConfirmationWindow() {
         try (FailoverFixture fixture =
                 startWithSemiSync(ServerDistribution.MYSQL_9, Map.of("FailureConfirmationSeconds", 15))) {

@@ -7,7 +7,7 @@ import io.quorate.sandbox.ServerDistribution;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The fixture of the failover tests gives them servers with production defaults. */
+/** Checks that {@link FailoverFixture} starts servers with the same default settings as in production. */
 class StockServersIT {
 
     @ParameterizedTest

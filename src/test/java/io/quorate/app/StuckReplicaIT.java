@@ -45,7 +45,7 @@ class StuckReplicaIT {
                 recovery = fixture.awaitHooksFinished(fixture.awaitRecovery());
 
                 assertThat(recovery.successor()).contains(unlocked.key());
-                waiting("the locked replica receives from the new primary")
+                waiting("the locked replica is repointed to the new primary")
                         .until(() -> locked.replication().source().equals(Optional.of(unlocked.key())));
             }
             fixture.assertThatRecovery(recovery)
@@ -213,7 +213,7 @@ class StuckReplicaIT {
     }
 
     @Test
-    @Tag("long") // Twin: sim.cases.StuckReplicaTest
+    @Tag("long") // Twin test in the simulation: sim.cases.StuckReplicaTest
     void aHungReplicaIsRepointedWhenItResumes() {
         try (FailoverFixture fixture = FailoverFixture.start(MYSQL_8_0, builder -> builder.replicas(2))) {
             SandboxServer hung = fixture.server("replica1");

@@ -11,7 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Settings that prevent an automatic failover: downtimes, the global switch and recovery filters. */
+/** Settings that prevent an automatic failover: downtimes, the global recovery switch and recovery filters. */
 class SwitchesIT {
 
     private static final int PROBE_ROUNDS = 1;
@@ -21,7 +21,7 @@ class SwitchesIT {
     }
 
     @Test
-    @Tag("long") // Twin: sim.cases.SwitchesTest
+    @Tag("long") // Twin test in the simulation: sim.cases.SwitchesTest
     void aDowntimedPrimaryIsNotRecovered() {
         try (FailoverFixture fixture = start(Map.of())) {
             fixture.operator().beginDowntime(fixture.primary().key(), "upgrade");
@@ -111,7 +111,7 @@ class SwitchesIT {
     }
 
     @Test
-    @Tag("long") // Twin: sim.cases.SwitchesTest
+    @Tag("long") // Twin test in the simulation: sim.cases.SwitchesTest
     void aClusterThatNoFilterCoversIsOnlyDiagnosed() {
         try (FailoverFixture fixture = start(Map.of("RecoverMasterClusterFilters", List.of("alias=another")))) {
             fixture.primary().kill();

@@ -41,7 +41,7 @@ final class ThreeServerFixture implements AutoCloseable {
                 distribution, builder -> customizer.apply(builder).replicas(2), SETTINGS));
     }
 
-    /** With lossless semi-sync, and these further options on every server. */
+    /** Starts the servers with lossless semi-sync enabled and with the given additional server options. */
     static ThreeServerFixture withLosslessSemiSync(ServerDistribution distribution, String... options) {
         ThreeServerFixture servers = of(
                 distribution,
@@ -84,7 +84,7 @@ final class ThreeServerFixture implements AutoCloseable {
         assertThat(fixture.writableServers()).containsExactly(target);
     }
 
-    /** Starts a server that is down, and asks for its rejoin once the node sees it. */
+    /** Starts a stopped server and sends the {@code rejoin} request once the node can reach the server. */
     JsonNode startAndRejoin(SandboxServer server) {
         server.start();
         waiting(server + " is reachable again")
@@ -105,13 +105,13 @@ final class ThreeServerFixture implements AutoCloseable {
 
     /** Waits until the replica has all transactions of the source in its relay log. */
     static void awaitReceived(SandboxServer replica, SandboxServer source) {
-        waiting(replica + " has received everything")
+        waiting(replica + " has received all transactions of its source")
                 .until(() -> ServerInspector.of(replica)
                         .receivedGtids()
                         .contains(ServerInspector.of(source).executedGtids()));
     }
 
-    /** Deletes every binary log that holds a transaction. A log is kept for as long as a replica reads it. */
+    /** Purges every binary log that holds a transaction. Retries, because a log cannot be purged while it is read. */
     static void purgeBinaryLogs(SandboxServer server) {
         server.execute("FLUSH LOCAL BINARY LOGS");
         String current = server.queryColumn("SHOW MASTER STATUS", "File").orElseThrow();

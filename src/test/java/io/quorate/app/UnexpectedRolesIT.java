@@ -7,7 +7,7 @@ import io.quorate.sandbox.ServerDistribution;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Servers that answer, but whose state does not fit their role. */
+/** Tests the diagnoses for servers that are reachable but whose state does not match their role. */
 class UnexpectedRolesIT {
 
     @Test

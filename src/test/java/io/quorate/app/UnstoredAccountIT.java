@@ -18,14 +18,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Replicas that were given their account by START REPLICA. MySQL discards that account when the I/O thread stops. */
+/**
+ * Tests replicas whose credentials were passed to {@code START REPLICA}. MySQL does not store those credentials, and
+ * discards them when the I/O thread stops.
+ */
 class UnstoredAccountIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Map<String, ?> CREDENTIALS_QUERY =
             Map.of("ReplicationCredentialsQuery", "SELECT 'repl', 'repl'");
 
-    /** Stored users and passwords: nothing, only the user, and an account that no longer exists. */
+    /** The user and password that each replica has stored: none, a user without a password, and a dropped account. */
     private static final List<List<String>> STORED_ACCOUNTS =
             List.of(List.of("", ""), List.of("repl", ""), List.of("former", "former"));
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A failover of servers with unusual defaults for new sessions. */
+/** Tests a failover of servers whose global variables give new sessions unusual defaults. */
 class UnusualGlobalsIT {
 
     @Test
@@ -28,7 +28,7 @@ class UnusualGlobalsIT {
         try (FailoverFixture fixture =
                 FailoverFixture.startWithSettingsFor(distribution, builder -> builder.replicas(2), topology -> {
                     topology.servers().forEach(UnusualGlobals::apply);
-                    // Written for the servers' sql_mode.
+                    // This query relies on the servers' sql_mode (ANSI_QUOTES and PIPES_AS_CONCAT).
                     return Map.of("DetectClusterAliasQuery", "SELECT \"a\" || 'b' FROM (SELECT 'a' AS a) t");
                 })) {
             List<SandboxServer> replicas = fixture.servers().replicas();

@@ -23,7 +23,7 @@ class VetoIT {
 
     @OneVersion
     void aFailingPreFailoverHookVetoesTheFailover(ServerDistribution distribution) throws IOException {
-        Path hookOutput = folder.resolve("told");
+        Path hookOutput = folder.resolve("hook-output");
         try (FailoverFixture fixture = start(
                 distribution,
                 Map.of(
@@ -63,7 +63,7 @@ class VetoIT {
 
     @OneVersion
     void hooksRunInOrderAndReceiveTheFailedServerAndItsSuccessor(ServerDistribution distribution) throws IOException {
-        Path hookOutput = folder.resolve("told");
+        Path hookOutput = folder.resolve("hook-output");
         try (FailoverFixture fixture = start(
                 distribution,
                 Map.of(

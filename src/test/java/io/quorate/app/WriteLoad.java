@@ -9,7 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * A light load on a primary: inserts the numbers 1, 2, 3 … into {@link #TABLE}, one transaction each, until an insert
- * fails or the load is stopped. The numbers have no gaps, so a server with n rows up to the number n has them all.
+ * fails or the load is stopped. The numbers have no gaps, so counting the rows up to n shows whether any is missing.
  */
 public final class WriteLoad implements AutoCloseable {
 
@@ -61,7 +61,7 @@ public final class WriteLoad implements AutoCloseable {
         }
     }
 
-    /** The highest number whose insertion the primary acknowledged; 0 when none yet. */
+    /** The highest number whose insertion the primary acknowledged; 0 before the first insert. */
     public long lastAcknowledgedRow() {
         return lastAcknowledgedRow;
     }
@@ -83,7 +83,7 @@ public final class WriteLoad implements AutoCloseable {
     public void close() {
         isStopped = true;
         try {
-            // Not close(): that would wait for a server that hangs.
+            // Uses abort() because close() would block on a hung server.
             connection.abort(Runnable::run);
         } catch (SQLException e) {
             // The connection is being discarded anyway.

@@ -17,10 +17,11 @@ import java.util.Random;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Compares {@code FailureAgreement} and {@code ProbeAssignment} settings in one run. Each set-up has three nodes and an idle
- * primary with two replicas. The set-ups run side by side and take turns, so that the machine's load affects all alike.
+ * Compares {@code FailureAgreement} and {@code ProbeAssignment} settings in one run. Each setup has three nodes and an
+ * idle primary with two replicas. The setups run side by side and take turns, so that the machine's load affects them
+ * equally.
  *
- * <p>Arguments: failovers per set-up (20), seconds of counting probes (60).
+ * <p>Arguments: failovers per setup (default 20), seconds during which probes are counted (default 60).
  */
 public final class AgreementBench {
 
@@ -49,7 +50,7 @@ public final class AgreementBench {
     public static void main(String[] args) throws IOException, SQLException, TimeoutException {
         int runs = args.length > 0 ? Integer.parseInt(args[0]) : 20;
         Duration countingPeriod = Duration.ofSeconds(args.length > 1 ? Integer.parseInt(args[1]) : 60);
-        Report.begin("Votes and shared probing, three nodes, MySQL 8.0, 1+2: " + SET_UPS);
+        Report.begin("Failure agreement and shared probing, three nodes, MySQL 8.0, primary and 2 replicas: " + SET_UPS);
         List<AgreementBench> benches = new ArrayList<>();
         try (Sandbox sandbox = Sandbox.open(message -> {})) {
             try {
@@ -79,7 +80,7 @@ public final class AgreementBench {
                 benches.get(2).probes / benches.get(1).probes);
     }
 
-    /** Counted by the servers: each full probe reads the replica status once. */
+    /** Reads the probe count from the replicas' status counters: each full probe reads the replica status once. */
     private double probesPerReplica() {
         return replicas().stream()
                 .map(server -> server.queryColumn("SHOW GLOBAL STATUS LIKE 'Com_show_slave_status'", "Value"))
@@ -119,7 +120,7 @@ public final class AgreementBench {
                 Machine.load());
     }
 
-    /** @param delay keeps the kill from being synchronized with the pings */
+    /** @param delay a random wait, so that the kill is not synchronized with the node's pings */
     private void failOver(Duration delay) throws SQLException, TimeoutException {
         SandboxServer failed = primary;
         failed.execute("DELETE FROM " + WriteLoad.TABLE);

@@ -27,7 +27,7 @@ import java.util.concurrent.Future;
  * <p>Changes: 16 clients set tags and downtimes through the leader of three nodes on loopback, with every write synced,
  * after a one-minute warm-up. One run writes an audit record for each change and the other does not.
  *
- * <p>Arguments: seconds per measurement (6); {@code reads}, {@code changes} or {@code all}.
+ * <p>Arguments: seconds per measurement (default 6); {@code reads}, {@code changes} or {@code all}.
  */
 public final class ApiBench {
 
@@ -36,7 +36,7 @@ public final class ApiBench {
     private static final int WARM_UPS = 3;
     private static final int CLIENTS = 16;
 
-    /** JIT compilation of three nodes takes about this long on two cores. Production nodes run for months. */
+    /** JIT compilation of three nodes takes about this long on two cores. The warm-up excludes it from the result. */
     private static final Duration WRITE_WARM_UP = Duration.ofSeconds(60);
 
     private final Duration duration;
@@ -69,7 +69,7 @@ public final class ApiBench {
         private final long[] nanos;
         private final double seconds;
 
-        /** @param nanos sorted */
+        /** @param nanos the request latencies in ascending order */
         LoadResult(long[] nanos, double seconds) {
             this.nanos = nanos;
             this.seconds = seconds;
@@ -88,7 +88,7 @@ public final class ApiBench {
         ApiBench bench = new ApiBench(Duration.ofSeconds(args.length > 0 ? Integer.parseInt(args[0]) : 6));
         String mode = args.length > 1 ? args[1] : "all";
         Report.begin("The API: " + CLUSTERS * FleetServer.CLUSTER_SIZE + " servers in " + CLUSTERS
-                + " clusters; changes of " + CLIENTS + " clients on 3 nodes");
+                + " clusters; changes sent by " + CLIENTS + " clients to 3 nodes");
         if (!mode.equals("changes")) {
             bench.measureReads("static view", 0);
             bench.measureReads(REFRESHED_CLUSTERS + " clusters refreshed each second", REFRESHED_CLUSTERS);
@@ -130,7 +130,7 @@ public final class ApiBench {
                 LoadResult allClients = run(CLIENTS, duration, client -> readConnection(port, path));
                 LoadResult singleClient = run(1, duration.dividedBy(2), client -> readConnection(port, path));
                 Report.line(
-                        "  %-34s %8.0f/s with %d clients, p99 %.2f ms; alone p50 %.2f ms, p99 %.2f ms; %d kB",
+                        "  %-34s %8.0f/s with %d clients, p99 %.2f ms; with 1 client p50 %.2f ms, p99 %.2f ms; %d kB",
                         path,
                         allClients.perSecond(),
                         CLIENTS,

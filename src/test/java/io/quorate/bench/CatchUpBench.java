@@ -14,7 +14,7 @@ import java.util.concurrent.TimeoutException;
 /**
  * Measures how long a node that missed many log entries takes from process start until it has applied them all.
  *
- * <p>Arguments: entries (100000).
+ * <p>Arguments: number of missed entries (default 100000).
  */
 public final class CatchUpBench {
 
@@ -25,7 +25,7 @@ public final class CatchUpBench {
     public static void main(String[] args)
             throws IOException, ExecutionException, InterruptedException, TimeoutException {
         int entries = args.length > 0 ? Integer.parseInt(args[0]) : 100_000;
-        Report.begin("A node that returns " + entries + " entries late, 3 nodes on loopback");
+        Report.begin("Catch-up of a node that missed " + entries + " log entries, 3 nodes on loopback");
         try (Network network = new LoopbackNetwork(3);
                 NodeGroup group = NodeGroup.of(network, KeyValueBench.options()).start()) {
             ClusterNode leader = group.leader();
@@ -45,9 +45,9 @@ public final class CatchUpBench {
                     () -> lagging.get("/api/raft-state").isPresent());
             double firstResponseMillis = (System.nanoTime() - startNanos) / 1e6;
             Waiting.until("the restarted node has caught up", () -> raftStat(lagging, "applied_index") >= target);
-            Report.line("first answer over HTTP after: %.0f ms", firstResponseMillis);
-            Report.line("all applied after: %.0f ms", (System.nanoTime() - startNanos) / 1e6);
-            Report.line("its snapshot is at entry %s", RaftStats.stat(lagging, "last_snapshot_index"));
+            Report.line("first HTTP response after: %.0f ms", firstResponseMillis);
+            Report.line("all entries applied after: %.0f ms", (System.nanoTime() - startNanos) / 1e6);
+            Report.line("the restarted node's snapshot is at entry %s", RaftStats.stat(lagging, "last_snapshot_index"));
         }
         Report.line("load average after: %s", Machine.load());
     }

@@ -15,7 +15,7 @@ import java.util.List;
  * Measures the run time of {@code bin/quorate-client} against a stub node that responds immediately, with and without a
  * CDS archive.
  *
- * <p>Arguments: number of commands (20).
+ * <p>Arguments: number of commands (default 20).
  */
 public final class ClientBench {
 
@@ -40,7 +40,7 @@ public final class ClientBench {
             Report.begin("bin/quorate-client -c clusters");
             // Triggers a build if one is needed. Uses a separate cache so that the measured cache stays empty.
             timeCommand(cache.resolve("unused"), address);
-            Report.line("cache that cannot be written: %.0f ms", timeCommand(Path.of("/proc/none"), address));
+            Report.line("with an unwritable cache: %.0f ms", timeCommand(Path.of("/proc/none"), address));
             Report.line("first use: %.0f ms", timeCommand(cache, address));
             awaitArchive(cache);
             List<Double> times = new ArrayList<>();

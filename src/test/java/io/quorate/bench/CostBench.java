@@ -23,7 +23,7 @@ import java.util.function.ToDoubleFunction;
  * switches and bytes written. Unlike elapsed time, these values are comparable on a busy machine. Given the folder of
  * another build, both Raft clusters run side by side and take turns.
  *
- * <p>Arguments: requests in each round (2000), rounds (5), folder of another build.
+ * <p>Arguments: requests per round (default 2000), rounds (default 5), folder of another build (optional).
  */
 public final class CostBench {
 

@@ -21,9 +21,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * Runs a healthy topology under load with an unreliable network between the servers and Quorate. Each server's link
  * stalls for two seconds at random times, and occasionally all links stall together. Replication is unaffected, so no
- * recovery may start. Exits with 1 if one does.
+ * recovery may start. Exits with status 1 if a recovery starts.
  *
- * <p>Arguments: minutes (10), random seed (printed).
+ * <p>Arguments: minutes (default 10), random seed (by default generated and printed).
  */
 public final class DisturbedBench {
 
@@ -48,7 +48,7 @@ public final class DisturbedBench {
     public static void main(String[] args) throws TimeoutException {
         double minutes = args.length > 0 ? Double.parseDouble(args[0]) : 10;
         long seed = args.length > 1 ? Long.parseLong(args[1]) : System.nanoTime();
-        Report.begin("Disturbed probes of a healthy topology, 1+" + REPLICAS + ", default settings");
+        Report.begin("Stalled probes of a healthy primary with " + REPLICAS + " replicas, default settings");
         Report.line("%.1f minutes, stalls of %d ms, seed %d", minutes, STALL.toMillis(), seed);
         int recoveryCount = new DisturbedBench(seed).run(Duration.ofMillis((long) (minutes * 60_000)));
         System.exit(recoveryCount == 0 ? 0 : 1);
@@ -132,7 +132,7 @@ public final class DisturbedBench {
         Report.line("detections registered (each at most once an hour): %s", detections);
         Report.line("recoveries: %d (must be 0)", recoveries.get());
         Report.line(
-                "the primary is still %s: %s",
+                "original primary: %s; clusters at the end: %s",
                 primary.key(),
                 readModel.view().clusters().stream()
                         .map(cluster -> cluster.name())

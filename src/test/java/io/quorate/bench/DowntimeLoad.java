@@ -48,7 +48,7 @@ final class DowntimeLoad {
                 if (response.isOk()) {
                     count++;
                 } else if (response.status() != 503) {
-                    throw new IOException("begin-downtime was answered with " + response);
+                    throw new IOException("begin-downtime failed with the response " + response);
                 }
             }
             return count;

@@ -11,12 +11,12 @@ final class EtcdConnection implements KeyValueConnection {
     private static final int VALUE = 2;
 
     private final Http2Connection connection;
-    private final byte[] put;
+    private final byte[] putHeaders;
     private final byte[] range;
 
     EtcdConnection(String host, int port) throws IOException {
         this.connection = new Http2Connection(host, port);
-        this.put = connection.headersOf("/etcdserverpb.KV/Put");
+        this.putHeaders = connection.headersOf("/etcdserverpb.KV/Put");
         this.range = connection.headersOf("/etcdserverpb.KV/Range");
     }
 
@@ -25,7 +25,7 @@ final class EtcdConnection implements KeyValueConnection {
         ByteArrayOutputStream message = new ByteArrayOutputStream();
         field(message, KEY, key);
         field(message, VALUE, value);
-        connection.call(put, message.toByteArray());
+        connection.call(putHeaders, message.toByteArray());
     }
 
     @Override

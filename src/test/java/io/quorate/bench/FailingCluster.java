@@ -26,7 +26,13 @@ final class FailingCluster implements AutoCloseable {
     private final Random random = new Random(1);
     private SandboxServer primary;
 
-    /** Milliseconds from the signal to the first write and to that row on all replicas, and the nodes' CPU time until then. */
+    /**
+     * The timings of one failover, measured from the signal (SIGKILL or SIGSTOP) sent to the primary.
+     *
+     * @param millisToWritable time until the new primary accepted a write
+     * @param millisToReplicated time until all replicas had that row
+     * @param cpu CPU time that the nodes used during the failover
+     */
     record Failover(Instant signalledAt, double millisToWritable, double millisToReplicated, double cpu) {}
 
     FailingCluster(Sandbox sandbox, ServerDistribution distribution) {
@@ -87,7 +93,7 @@ final class FailingCluster implements AutoCloseable {
         }
     }
 
-    /** Returns false if the caller must retry. */
+    /** Makes the server a replica of the source. Returns false if that failed and the caller must retry. */
     static boolean rejoin(SandboxServer server, SandboxServer source) {
         try {
             server.execute("SET GLOBAL read_only = ON");
@@ -96,7 +102,7 @@ final class FailingCluster implements AutoCloseable {
             return true;
         } catch (SandboxException e) {
             String reason = String.valueOf(e.getMessage());
-            // The fence disconnects clients, so a broken connection is expected.
+            // Fencing the old primary disconnects its clients, so a broken connection is expected.
             if (!reason.contains("Communications link failure")) {
                 Report.line("rejoin failed: %s", reason);
             }

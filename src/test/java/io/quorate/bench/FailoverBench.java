@@ -22,12 +22,12 @@ import picocli.CommandLine.Parameters;
 
 /**
  * Measures freshly started node processes: their first failover, later ones, a hung primary, and their write rate. Several
- * installations take turns on the same servers, so that the machine's load affects all alike.
+ * installations take turns on the same servers, so that the machine's load affects them equally.
  */
 @Command(name = "failover", mixinStandardHelpOptions = true, showDefaultValues = true)
 public final class FailoverBench implements Callable<Integer> {
 
-    @Parameters(index = "0", arity = "0..1", description = "Node starts per installation and node count.")
+    @Parameters(index = "0", arity = "0..1", description = "Number of rounds; each round starts new nodes.")
     int rounds = 3;
 
     @Parameters(index = "1", arity = "0..1", description = "One of ${COMPLETION-CANDIDATES}.")
@@ -36,19 +36,19 @@ public final class FailoverBench implements Callable<Integer> {
     @Option(names = "--against", description = "Folder of another installation to alternate with.")
     List<Path> others = new ArrayList<>();
 
-    @Option(names = "--nodes", split = ",", description = "Node counts for the failovers; 0 for no failovers.")
+    @Option(names = "--nodes", split = ",", description = "Node counts to measure failovers with; 0 skips them.")
     int[] nodeCounts = {1, 3};
 
     @Option(names = "--settle", description = "Seconds between discovery and the first measurement.")
     int settleSeconds = 8;
 
-    @Option(names = "--warm", description = "Further SIGKILLs after the first.")
+    @Option(names = "--warm", description = "Number of additional SIGKILL failovers after the first.")
     int warmRuns = 2;
 
-    @Option(names = "--hung", description = "Rounds that end with a SIGSTOP.")
+    @Option(names = "--hung", description = "Number of rounds that end with a SIGSTOP of the primary.")
     int hungRounds = 1;
 
-    @Option(names = "--writes", description = "Seconds of begin-downtime on three new nodes; 0 for none.")
+    @Option(names = "--writes", description = "Seconds of begin-downtime load on three new nodes; 0 skips it.")
     int writeSeconds = 10;
 
     private final Map<String, List<Double>> results = new TreeMap<>();
@@ -67,7 +67,7 @@ public final class FailoverBench implements Callable<Integer> {
         for (Path home : homes) {
             createCdsArchive(home);
         }
-        Report.begin("Freshly started nodes, " + distribution + ", 1+3, default settings");
+        Report.begin("Freshly started nodes, " + distribution + ", primary and 3 replicas, default settings");
         try (Sandbox sandbox = Sandbox.open(message -> {});
                 FailingCluster cluster = new FailingCluster(sandbox, distribution)) {
             for (int round = 0; round < rounds; round++) {
@@ -96,7 +96,7 @@ public final class FailoverBench implements Callable<Integer> {
                         .start()
                         .waitFor()
                 != 0) {
-            throw new IOException("bin/quorate does not run in " + home);
+            throw new IOException("bin/quorate --version failed in " + home);
         }
     }
 

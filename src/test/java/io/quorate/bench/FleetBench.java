@@ -26,16 +26,18 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A large fleet: simulated 1+3 clusters and one real one, watched by node processes with default settings. Measures the steady
- * state; then a third of the simulated clusters stop responding, and 2 s later the real primary is killed.
+ * Measures node processes with default settings that monitor a large fleet: many simulated clusters and one real
+ * cluster, each a primary with three replicas. The steady state is measured first. Then a third of the simulated
+ * clusters stop responding, and 2 s later the real primary is killed.
  *
- * <p>Arguments, each as {@code name=value}:
+ * <p>Arguments, each as {@code name=value}, with defaults in parentheses:
  *
  * <ul>
- *   <li>{@code servers} (1000); {@code nodes} (1); several nodes share probes and vote
- *   <li>{@code warmup} (25) and {@code seconds} (15) of the steady state
- *   <li>{@code mass} (0): kill this many simulated primaries at once instead
- *   <li>{@code jdk}: the nodes' JDK, by default this one
+ *   <li>{@code servers} (1000): the number of simulated servers
+ *   <li>{@code nodes} (1): the number of nodes; several nodes share the probes and vote on failures
+ *   <li>{@code warmup} (25) and {@code seconds} (15): the seconds of warm-up and of steady-state measurement
+ *   <li>{@code mass} (0): kill this many simulated primaries at once instead of the real primary
+ *   <li>{@code jdk}: the nodes' JDK, by default the JDK that runs the benchmark
  *   <li>{@code flags}: start the nodes from this class path with these JVM flags, and not with {@code bin/quorate}
  *   <li>{@code log}: a file for the leader's output
  * </ul>
@@ -183,7 +185,7 @@ public final class FleetBench {
         double took = secondsSince(startNanos);
         long probes = fleet.probes();
         Report.line(
-                "%s: %d servers probed, longest gap %.1f s, %.0f probes/s, %.0f pings/s; simulator %.2f cores",
+                "%s: %d servers probed, longest gap between probes %.1f s, %.0f probes/s, %.0f pings/s; simulator %.2f cores",
                 phase,
                 fleet.probed(),
                 fleet.longestGap().toMillis() / 1e3,

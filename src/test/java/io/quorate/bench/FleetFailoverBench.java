@@ -11,7 +11,7 @@ import java.util.List;
  * Compares the write outage when many primaries die at once with the outage when a single primary dies. Each cluster
  * has a primary and a replica. Three nodes with default settings monitor them.
  *
- * <p>Arguments: number of clusters that fail together (10), version ({@code MYSQL_8_0}).
+ * <p>Arguments: number of clusters that fail together (default 10), version (default {@code MYSQL_8_0}).
  */
 public final class FleetFailoverBench {
 
@@ -24,7 +24,7 @@ public final class FleetFailoverBench {
         int count = args.length > 0 ? Integer.parseInt(args[0]) : 10;
         ServerDistribution distribution =
                 args.length > 1 ? ServerDistribution.valueOf(args[1]) : ServerDistribution.MYSQL_8_0;
-        Report.begin("Failover of " + count + " clusters of " + distribution + " at the same moment, 1+1 each");
+        Report.begin("Failover of " + count + " clusters of " + distribution + " at once, one replica each");
         try (Sandbox sandbox = Sandbox.open(message -> {});
                 MultiClusterFixture clusters =
                         new MultiClusterFixture(sandbox, distribution, SINGLE_FAILURES + count)) {
@@ -37,7 +37,7 @@ public final class FleetFailoverBench {
             Report.line("single failure, median (min to max): %s ms", single.summary("%.0f"));
             Report.line("simultaneous failures, median (min to max): %s ms", simultaneous.summary("%.0f"));
             Report.line(
-                    "the slowest takes %.1f times as long as a single failure; load average after: %s",
+                    "the slowest failover takes %.1f times as long as a single failure; load average after: %s",
                     simultaneous.max() / single.median(), Machine.load());
         }
         System.exit(0);

@@ -52,7 +52,7 @@ public final class FleetServer {
     public static void main(String[] args) throws Exception {
         int clusters = Integer.parseInt(args[0]);
         int refreshed = Integer.parseInt(args[1]);
-        // The clock starts at the time of the samples and keeps running, so that ages are rendered again each second.
+        // The clock starts at SampleServers.NOW and keeps running, so the ages in the responses change every second.
         InstantSource clock = Clock.offset(Clock.systemUTC(), Duration.between(Instant.now(), SampleServers.NOW));
         List<Topology> fleet =
                 IntStream.range(0, clusters).mapToObj(FleetServer::cluster).toList();

@@ -20,7 +20,7 @@ import java.util.stream.StreamSupport;
 
 /**
  * New node processes with default settings, started by an installation's {@code bin/quorate}. Uses only API v1 calls that
- * run no recovery code, so the nodes stay cold and older releases work too.
+ * run no recovery code, so that code is not JIT-compiled before the measurement and older releases work too.
  */
 final class FreshNodes implements AutoCloseable {
 
@@ -70,7 +70,7 @@ final class FreshNodes implements AutoCloseable {
                         .allMatch(recovery -> recovery.path("IsSuccessful").asBoolean()));
     }
 
-    /** Allows another failover once the old primary replicates. */
+    /** Rediscovers the old primary, ends its downtime and acknowledges the recoveries. Call it after the rejoin. */
     void acknowledge(InstanceKey oldPrimary) {
         String server = oldPrimary.host() + "/" + oldPrimary.port();
         List.of("discover/" + server, "end-downtime/" + server, "ack-all-recoveries?comment=benchmark")

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 /**
  * Measures the memory of Raft nodes that hold many keys, and the traffic between idle nodes.
  *
- * <p>Arguments: keys (100000), idle seconds (30).
+ * <p>Arguments: keys (default 100000), idle seconds (default 30).
  */
 public final class GroupCostBench {
 
@@ -40,7 +40,7 @@ public final class GroupCostBench {
             Waiting.pause(SETTLE_TIME);
             group.nodes()
                     .forEach(node ->
-                            Report.line("node %d, empty: %.0f MB resident", node.number(), residentMegabytes(node)));
+                            Report.line("node %d, no keys: %.0f MB resident", node.number(), residentMegabytes(node)));
             ClusterNode leader = group.leader();
             try (HraftdConnection connection = new HraftdConnection(leader.httpAddress())) {
                 for (int first = 0; first < keys; first += BATCH_SIZE) {

@@ -9,7 +9,7 @@ import java.util.Arrays;
  * Measures the write outage after the primary is killed, from the last acknowledged row to the next. Three Raft nodes
  * with default settings monitor a lightly loaded primary with three GTID replicas.
  *
- * <p>Arguments: number of runs (20), version ({@code MYSQL_8_0}).
+ * <p>Arguments: number of runs (default 20), version (default {@code MYSQL_8_0}).
  */
 public final class GroupFailoverBench {
 
@@ -19,7 +19,7 @@ public final class GroupFailoverBench {
         int runs = args.length > 0 ? Integer.parseInt(args[0]) : 20;
         ServerDistribution distribution =
                 args.length > 1 ? ServerDistribution.valueOf(args[1]) : ServerDistribution.MYSQL_8_0;
-        Report.begin("Failover of " + distribution + " by three Raft nodes, 1+3, default settings");
+        Report.begin("Failover of " + distribution + " with 3 replicas by three Raft nodes, default settings");
         double[] millis = new double[runs];
         try (Sandbox sandbox = Sandbox.open(message -> {})) {
             Soak.killPrimaries(sandbox, distribution, runs + 1, round -> {

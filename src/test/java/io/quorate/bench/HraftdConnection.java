@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 
-/** A client of {@code /hraftd/key}, linearizable reads included. */
+/** A client for the {@code /hraftd/key} API. Its reads are linearizable. */
 final class HraftdConnection implements KeyValueConnection {
 
     private final PlainHttp http;
@@ -23,7 +23,7 @@ final class HraftdConnection implements KeyValueConnection {
     void putAll(String body) throws IOException {
         PlainHttp.Response response = http.send("POST", "/hraftd/key", "", body);
         if (!response.isOk()) {
-            throw new IOException("a write was answered with " + response);
+            throw new IOException("the write failed with the response " + response);
         }
     }
 
@@ -31,7 +31,7 @@ final class HraftdConnection implements KeyValueConnection {
     public void get(String key) throws IOException {
         PlainHttp.Response response = http.get("/hraftd/key/" + key + "?consistency=linearizable");
         if (!response.isOk()) {
-            throw new IOException("a read of " + key + " was answered with " + response);
+            throw new IOException("reading " + key + " failed with the response " + response);
         }
     }
 

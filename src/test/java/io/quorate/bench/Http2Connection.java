@@ -11,8 +11,8 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * A minimal HTTP/2 (RFC 9113) client for unary gRPC calls, one at a time and without TLS. It shares the machine with
- * the measured server, so it is kept light to stop client overhead from deciding the comparison. Response headers are
- * not decoded; a response without a message counts as a failed call.
+ * the measured server, so it is kept lightweight: client overhead must not distort the comparison. Response headers
+ * are not decoded; a response without a message counts as a failed call.
  */
 final class Http2Connection implements AutoCloseable {
 
@@ -89,13 +89,13 @@ final class Http2Connection implements AutoCloseable {
         };
         for (int i = 0; i < fields.length; i += 2) {
             block.write(0);
-            text(block, fields[i]);
-            text(block, fields[i + 1]);
+            writeLiteral(block, fields[i]);
+            writeLiteral(block, fields[i + 1]);
         }
         return block.toByteArray();
     }
 
-    private static void text(ByteArrayOutputStream block, String text) {
+    private static void writeLiteral(ByteArrayOutputStream block, String text) {
         block.write(text.length());
         block.writeBytes(text.getBytes(StandardCharsets.US_ASCII));
     }
@@ -145,7 +145,7 @@ final class Http2Connection implements AutoCloseable {
         }
         byte[] message = data.toByteArray();
         if (message.length <= GRPC_PREFIX) {
-            throw new IOException("the call failed");
+            throw new IOException("the gRPC call failed: the response has no message");
         }
         return message;
     }

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeoutException;
  * request at a time on each. The node is a {@code bin/quorate server} process that monitors a primary and three
  * replicas. This process generates the load with {@link KeepAliveClient} on the same machine.
  *
- * <p>Arguments: seconds for each path (10), number of connections (16).
+ * <p>Arguments: seconds for each path (default 10), number of connections (default 16).
  */
 public final class HttpBench {
 
@@ -80,7 +80,7 @@ public final class HttpBench {
                 Duration before = node.cpu();
                 LoadResult loadResult = run(node.port(), path, connections, Duration.ofSeconds(seconds));
                 Report.line(
-                        "%-32s %8.0f/s   p50 %.2f ms   p99 %.2f ms   %d bytes   node's CPU %.3f ms each",
+                        "%-32s %8.0f/s   p50 %.2f ms   p99 %.2f ms   %d bytes   node CPU %.3f ms per request",
                         path,
                         loadResult.perSecond(),
                         loadResult.percentileMillis(0.5),

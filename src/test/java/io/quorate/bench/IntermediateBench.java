@@ -25,7 +25,8 @@ import java.util.concurrent.TimeoutException;
  * row that was written on the primary right after it. The primary is under light load, and the intermediate source may
  * have a sibling. Settings are the defaults, except for the recovery filter.
  *
- * <p>Arguments: number of runs (10), version ({@code MYSQL_8_0}), {@code SIBLING}, {@code ALONE} or {@code BOTH}.
+ * <p>Arguments: number of runs (default 10), version (default {@code MYSQL_8_0}), and one of {@code SIBLING},
+ * {@code ALONE} or {@code BOTH}.
  */
 public final class IntermediateBench {
 
@@ -36,7 +37,7 @@ public final class IntermediateBench {
     private IntermediateBench() {}
 
     /**
-     * Milliseconds from the signal until the row is replicated, the recovery's duration in milliseconds, and its steps.
+     * Milliseconds from SIGKILL until the row is replicated, the recovery's duration in milliseconds, and its steps.
      */
     private record Run(double replicatedMillis, double recoveryMillis, List<String> steps) {}
 
@@ -58,8 +59,8 @@ public final class IntermediateBench {
     private static void measure(Sandbox sandbox, ServerDistribution distribution, boolean withSibling, int runs)
             throws SQLException, TimeoutException {
         Report.line(
-                "%s: milliseconds until a row written after the signal is on all replicas, and duration of the recovery",
-                withSibling ? "Below its sibling" : "No sibling: one of its replicas is promoted");
+                "%s: milliseconds until a row written after SIGKILL is on all replicas, and duration of the recovery",
+                withSibling ? "Replicas move below the sibling" : "No sibling, so one of the replicas is promoted");
         List<Run> all = new ArrayList<>();
         for (int i = 0; i <= runs; i++) {
             Run run = run(sandbox, distribution, withSibling);
@@ -70,11 +71,11 @@ public final class IntermediateBench {
             }
         }
         Report.line(
-                "median (min to max): all replicate %s ms, recovery %s ms, load average after: %s%n",
+                "median (min to max): row on all replicas %s ms, recovery %s ms, load average after: %s%n",
                 new Series(all.stream().mapToDouble(Run::replicatedMillis).toArray()).summary("%.0f"),
                 new Series(all.stream().mapToDouble(Run::recoveryMillis).toArray()).summary("%.0f"),
                 Machine.load());
-        Report.line("The slowest, in milliseconds after the signal:");
+        Report.line("Steps of the slowest run, in milliseconds after SIGKILL:");
         all.stream()
                 .max(Comparator.comparingDouble(Run::replicatedMillis))
                 .ifPresent(slowest -> slowest.steps().forEach(step -> Report.line("%s", step)));
@@ -97,7 +98,7 @@ public final class IntermediateBench {
             Waiting.untilDiscovered(node.readModel(), servers.replicas().size());
             servers.awaitCaughtUp(Waiting.TIMEOUT);
             long before = load.lastAcknowledgedRow();
-            Waiting.until("the load runs", () -> load.lastAcknowledgedRow() > before + 100);
+            Waiting.until("the write load is running", () -> load.lastAcknowledgedRow() > before + 100);
             return measure(servers, node);
         }
     }

@@ -18,7 +18,12 @@ import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
 
-/** Isolates the primary's data center repeatedly: {@code [rounds] [on|off]}. Needs root, Python 3 and a TUN device. */
+/**
+ * Repeatedly isolates the primary's data center and checks whether the old and the new primary accept writes at the
+ * same time. Needs root, Python 3 and a TUN device.
+ *
+ * <p>Arguments: rounds (default 20), {@code on} or {@code off} for {@code FenceIsolatedPrimary} (default on).
+ */
 public final class IsolationBench {
     private static final Duration ROUND_TRIP = Duration.ofMillis(80);
 
@@ -45,7 +50,7 @@ public final class IsolationBench {
             }
         }
         System.out.printf(
-                "%d isolations, policy %s: both sides acknowledged writes in %d%n",
+                "%d isolations, fencing %s: both sides acknowledged writes in %d of them%n",
                 rounds, isFencingOn ? "on" : "off", overlaps);
         System.exit(overlaps == 0 ? 0 : 1);
     }
@@ -74,7 +79,7 @@ public final class IsolationBench {
         return overlaps;
     }
 
-    /** The rows that only the old primary has conflict with no later insert, so only their GTIDs are dropped. */
+    /** Drops the old primary's errant GTIDs. The errant rows can stay, because no later insert conflicts with them. */
     private static void restore(DataCenters centers, int oldPrimaryIndex, int primary) throws InterruptedException {
         centers.healAfterFailover(oldPrimaryIndex);
         SandboxServer source = centers.servers().get(primary);
@@ -84,7 +89,7 @@ public final class IsolationBench {
                 .atMost(Duration.ofMinutes(1))
                 .ignoreException(SandboxException.class)
                 .untilAsserted(() -> {
-                    // The leader's own fence disconnects clients at about this time.
+                    // Retried, because the leader fences the old primary at about this time and disconnects its clients.
                     oldPrimary.execute(
                             "RESET MASTER",
                             "SET GLOBAL gtid_purged = '" + source.replication().position() + "'");

@@ -26,7 +26,7 @@ import java.util.function.ToDoubleFunction;
  * <p>Each client has its own connection to the leader and sends one request at a time: gRPC over HTTP/2 to etcd, JSON
  * over HTTP/1.1 to Quorate. Both clients are minimal implementations in this package.
  *
- * <p>Arguments: seconds per measurement (8), rounds (3), clients (64).
+ * <p>Arguments: seconds per measurement (default 8), rounds (default 3), clients (default 64).
  */
 public final class KeyValueBench {
 
@@ -71,7 +71,7 @@ public final class KeyValueBench {
         if (EtcdCluster.isInstalled()) {
             Report.line("compared with %s", EtcdCluster.version());
         } else {
-            Report.line("etcd is not installed (Debian: etcd-server): nothing to compare with");
+            Report.line("etcd is not installed (Debian package etcd-server), so the comparison is skipped");
         }
         for (int round = 1; round <= rounds; round++) {
             Report.line("round %d", round);

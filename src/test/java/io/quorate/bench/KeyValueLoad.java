@@ -58,7 +58,7 @@ final class KeyValueLoad {
 
     private KeyValueLoad() {}
 
-    /** Writes every key of every client once, so that all reads find something. */
+    /** Writes every key of every client once, so that every read finds its key. */
     static void fill(int clients, ConnectionFactory connectionFactory) throws IOException {
         try (KeyValueConnection connection = connectionFactory.open()) {
             for (int client = 0; client < clients; client++) {

@@ -40,11 +40,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Scrape time and the CPU time of metrics, for generated clusters of ten servers. The reference load is the fleet's probe
- * rate against one real server, each probe followed by a publication of its cluster. It omits pings, analysis and actors,
- * so the share in a real node is lower.
+ * Measures the scrape time and the CPU time of metrics for generated clusters of ten servers. The CPU time is compared
+ * with a reference load, which probes one real server at the probe rate of the whole fleet and publishes a cluster
+ * after each probe. That load omits pings, analysis and actors, so metrics take a smaller share in a real node.
  *
- * <p>Arguments: servers (1000), seconds of the CPU measurement (60).
+ * <p>Arguments: servers (default 1000), seconds of the CPU measurement (default 60).
  */
 public final class MetricsBench {
 
@@ -89,7 +89,7 @@ public final class MetricsBench {
         }
     }
 
-    /** With a running clock, and recovery enabled so that readiness plans each failover. */
+    /** Uses the system clock, and enables recovery so that the readiness check plans a failover for each cluster. */
     private static Ports ports(TestNode node) {
         ReadinessQueries readiness = new LiveReadiness(
                 node.readModel,

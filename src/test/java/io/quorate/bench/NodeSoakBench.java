@@ -11,10 +11,12 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Random faults of three and five nodes, each followed by a failover. Exits with 1 unless every round passed.
+ * Injects random faults into Raft clusters of three and five nodes, and checks that a failover works after each fault.
+ * Exits with status 1 unless every round passed.
  *
- * <p>Arguments: number of rounds (20), seed (printed), number of the first round (1), then any of {@code keep-going},
- * {@code busy-machine} and scripts of forced rounds, such as {@code 5+PARTITION@0+WIPE@2+8s}.
+ * <p>Arguments: number of rounds (default 20), seed (by default generated and printed), number of the first round
+ * (default 1), then any of {@code keep-going}, {@code busy-machine} and scripts that replace a round's random faults,
+ * such as {@code 5+PARTITION@0+WIPE@2+8s}.
  */
 public final class NodeSoakBench {
 
@@ -31,7 +33,7 @@ public final class NodeSoakBench {
         boolean keepsGoing = scripts.remove(KEEP_GOING);
         Duration limit = Duration.ofSeconds(scripts.remove(BUSY_MACHINE) ? 120 : 30);
         SoakOptions soakOptions = new SoakOptions(seed, first, rounds, limit, keepsGoing, scripts);
-        Report.begin("Node soak: " + rounds + " rounds of seed " + seed + ", limit " + limit.toSeconds() + " s");
+        Report.begin("Node soak: " + rounds + " rounds with seed " + seed + ", limit " + limit.toSeconds() + " s");
         List<Round> passed = new ArrayList<>();
         try (Sandbox sandbox = Sandbox.open(message -> {})) {
             NodeSoak.run(
@@ -47,7 +49,7 @@ public final class NodeSoakBench {
         }
         Report.line("%n%d of %d rounds passed; load average after: %s", passed.size(), rounds, Machine.load());
         if (!passed.isEmpty()) {
-            Report.line("Seconds, median (extremes)");
+            Report.line("Seconds, median (min to max)");
             Report.line("until every node is healthy  %s", summary(passed, Round::healing));
             Report.line("failover                     %s", summary(passed, Round::failover));
             Report.line("round                        %s", summary(passed, Round::length));

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeoutException;
  * all servers in turn. One node on SQLite with default settings monitors a primary with three GTID replicas. The
  * primary role rotates through the servers, and at the end every server must have every acknowledged row.
  *
- * <p>Arguments: number of runs (20), version ({@code MYSQL_8_0}).
+ * <p>Arguments: number of runs (default 20), version (default {@code MYSQL_8_0}).
  */
 public final class PlannedTakeoverBench {
 
@@ -29,7 +29,7 @@ public final class PlannedTakeoverBench {
         int runs = args.length > 0 ? Integer.parseInt(args[0]) : 20;
         ServerDistribution distribution =
                 args.length > 1 ? ServerDistribution.valueOf(args[1]) : ServerDistribution.MYSQL_8_0;
-        Report.begin("Planned takeover of " + distribution + ", 1+" + REPLICAS + ", default settings");
+        Report.begin("Planned takeover of " + distribution + " with " + REPLICAS + " replicas, default settings");
         try (Sandbox sandbox = Sandbox.open(message -> {});
                 SandboxTopology servers =
                         sandbox.topology(distribution).replicas(REPLICAS).start();
@@ -52,7 +52,7 @@ public final class PlannedTakeoverBench {
             SandboxServer from = servers.servers().get((i + 2) % (REPLICAS + 1));
             SandboxServer to = servers.servers().get((i + 3) % (REPLICAS + 1));
             long before = writer.acknowledgedCount();
-            Waiting.until("the load runs", () -> writer.acknowledgedCount() > before + 300);
+            Waiting.until("the writer is writing", () -> writer.acknowledgedCount() > before + 300);
             Waiting.untilDiscovered(node.readModel(), REPLICAS);
             double baselineGap = writer.takeLongestGap().toNanos() / 1e6;
             long startNanos = System.nanoTime();
@@ -60,10 +60,10 @@ public final class PlannedTakeoverBench {
                     .command("graceful-master-takeover-auto/" + hostPortPath(from) + "/" + hostPortPath(to));
             double took = (System.nanoTime() - startNanos) / 1e6;
             long after = writer.acknowledgedCount();
-            Waiting.until("the load runs again", () -> writer.acknowledgedCount() > after + 50);
+            Waiting.until("the writer is writing again", () -> writer.acknowledgedCount() > after + 50);
             double outage = writer.takeLongestGap().toNanos() / 1e6;
             Report.line(
-                    "%-8s outage %6.1f ms, whole takeover %6.0f ms, longest gap before %5.1f ms%s",
+                    "%-8s outage %6.1f ms, whole takeover %6.0f ms, longest gap before the takeover %5.1f ms%s",
                     i < 0 ? "warm-up" : "run " + (i + 1),
                     outage,
                     took,
@@ -78,7 +78,7 @@ public final class PlannedTakeoverBench {
         }
         writer.stop();
         Report.line(
-                "writer's outage, median (min to max): %s ms, p95 %.1f ms, target: 150; whole: %s ms; load average"
+                "writer's outage, median (min to max): %s ms, p95 %.1f ms, target: 150 ms; whole takeover: %s ms; load average"
                         + " after: %s",
                 new Series(outages).summary("%.1f"),
                 p95(outages),
@@ -91,10 +91,10 @@ public final class PlannedTakeoverBench {
     private static void awaitAll(RetryingWriter writer, SandboxServer server) {
         try {
             Waiting.until(
-                    "all rows are at " + server, () -> writer.missingOn(server).isEmpty());
+                    "all rows are on " + server, () -> writer.missingOn(server).isEmpty());
         } catch (TimeoutException e) {
             Set<Long> missing = writer.missingOn(server);
-            throw new IllegalStateException(missing.size() + " acknowledged rows are missing at " + server, e);
+            throw new IllegalStateException(missing.size() + " acknowledged rows are missing on " + server, e);
         }
     }
 

@@ -29,7 +29,7 @@ import java.util.stream.IntStream;
  * Measures the cost of full probes: the CPU time of one probe, the maximum probe rate with 1, 10 and 40 real servers,
  * and the CPU time and heap per server of a node that probes every second.
  *
- * <p>Arguments: number of servers (40; fewer when memory is short), seconds for each measurement (10).
+ * <p>Arguments: number of servers (default 40; fewer when memory is short), seconds per measurement (default 10).
  */
 public final class ProbeBench {
 
@@ -54,7 +54,7 @@ public final class ProbeBench {
         int count = (int) Math.min(wanted, Math.max(1, Machine.availableMegabytes() / MEGABYTES_PER_SERVER));
         try (Sandbox sandbox = Sandbox.open(message -> {})) {
             List<InstanceKey> keys = start(sandbox, count);
-            Report.line("%d servers run, each a process of its own", keys.size());
+            Report.line("%d servers are running, each in its own process", keys.size());
             measureSingleProbe(keys.get(0), duration);
             for (int servers : IntStream.of(1, 10, 40)
                     .map(n -> Math.min(n, keys.size()))
@@ -143,7 +143,7 @@ public final class ProbeBench {
             }
             double seconds = (System.nanoTime() - startNanos) / 1e9;
             Report.line(
-                    "%2d server(s): %6.0f probes/s, %.3f ms CPU of this process each",
+                    "%2d server(s): %6.0f probes/s, %.3f ms CPU of this process per probe",
                     keys.size(), probes / seconds, (processCpu() - cpu) / 1e6 / probes);
         } finally {
             threads.shutdown();
@@ -157,7 +157,7 @@ public final class ProbeBench {
         long heapWithAllServers = heapOfNode(keys, fastPolling, duration);
         if (keys.size() > 1) {
             Report.line(
-                    "memory: %.0f KB of heap for each further server",
+                    "memory: %.0f KB of heap for each additional server",
                     (heapWithAllServers - heapWithOneServer) / 1024.0 / (keys.size() - 1));
         }
     }
@@ -166,7 +166,7 @@ public final class ProbeBench {
             throws TimeoutException {
         try (LocalNode node = LocalNode.withSeeds(keys, settings)) {
             Waiting.until(
-                    "all servers are seen", () -> node.readModel().view().keys().size() == keys.size());
+                    "all servers are discovered", () -> node.readModel().view().keys().size() == keys.size());
             Waiting.pause(duration.multipliedBy(NODE_WARM_UP_FACTOR));
             long cpu = processCpu();
             long startNanos = System.nanoTime();
@@ -174,7 +174,7 @@ public final class ProbeBench {
             double seconds = (System.nanoTime() - startNanos) / 1e9;
             double millisPerSecond = (processCpu() - cpu) / 1e6 / seconds;
             Report.line(
-                    "a node that probes %d server(s) once a second: %.1f ms CPU a second, %.2f ms for each probe",
+                    "a node that probes %d server(s) once a second: %.1f ms CPU per second, %.2f ms per probe",
                     keys.size(), millisPerSecond, millisPerSecond / keys.size());
             return usedHeap();
         }

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeoutException;
  * replicating from their new source. One node on SQLite with default settings monitors an idle primary with seven
  * replicas.
  *
- * <p>Arguments: number of runs (10), version ({@code MYSQL_8_0}).
+ * <p>Arguments: number of runs (default 10), version (default {@code MYSQL_8_0}).
  */
 public final class RelocateBench {
 
@@ -34,7 +34,7 @@ public final class RelocateBench {
         int runs = args.length > 0 ? Integer.parseInt(args[0]) : 10;
         ServerDistribution distribution =
                 args.length > 1 ? ServerDistribution.valueOf(args[1]) : ServerDistribution.MYSQL_8_0;
-        Report.begin("Moving replicas of " + distribution + " by GTID, 1+" + REPLICAS + ", no load");
+        Report.begin("Moving replicas of " + distribution + " by GTID, " + REPLICAS + " replicas, no load");
         try (Sandbox sandbox = Sandbox.open(message -> {});
                 SandboxTopology servers =
                         sandbox.topology(distribution).replicas(REPLICAS).start();
@@ -60,10 +60,10 @@ public final class RelocateBench {
             }
         }
         Report.line(
-                "relocate of one replica, median (min to max): %s ms, target: 250",
+                "relocate of one replica, median (min to max): %s ms, target: 250 ms",
                 new Series(singleMoveTimes).summary("%.0f"));
         Report.line(
-                "relocate-replicas of %d, median (min to max): %s ms, target: 600; load average after: %s",
+                "relocate-replicas of %d, median (min to max): %s ms, target: 600 ms; load average after: %s",
                 REPLICAS - 1, new Series(bulkMoveTimes).summary("%.0f"), Machine.load());
     }
 

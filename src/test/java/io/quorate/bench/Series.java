@@ -35,7 +35,7 @@ final class Series {
         return copy;
     }
 
-    /** {@code 412 (380 to 530, n=10)}: median, extremes, count. */
+    /** Formats the median, minimum, maximum and count, for example {@code 412 (380 to 530, n=10)}. */
     String summary(String format) {
         return String.format(
                 Locale.ROOT,

@@ -13,7 +13,7 @@ import java.util.Random;
 /**
  * Measures the time from SIGKILL of the leader until another node leads, with three nodes on one MySQL backend.
  *
- * <p>Argument: number of runs (20).
+ * <p>Argument: number of runs (default 20).
  */
 public final class SharedTakeoverBench {
 
@@ -22,7 +22,7 @@ public final class SharedTakeoverBench {
     public static void main(String[] args) throws IOException {
         double[] millis = new double[args.length > 0 ? Integer.parseInt(args[0]) : 20];
         Random random = new Random(1);
-        Report.begin("Leadership, 3 nodes on one MySQL 8.0 backend, default lease");
+        Report.begin("Leader change, 3 nodes on one MySQL 8.0 backend, default lease");
         try (SandboxServer backend = SharedBackendNodes.startDurableBackend();
                 NodeGroup group =
                         SharedBackendNodes.configure(backend, new LoopbackNetwork(3), NodeOptions.fromClasspath())) {
@@ -36,11 +36,11 @@ public final class SharedTakeoverBench {
                 oldLeader.kill();
                 group.leaderAmong(group.others(oldLeader));
                 millis[i] = (System.nanoTime() - startNanos) / 1e6;
-                Report.line("kill %2d  leader %6.0f ms", i + 1, millis[i]);
+                Report.line("kill %2d  new leader after %6.0f ms", i + 1, millis[i]);
             }
         }
         Report.line(
-                "leader killed -> another answers leader-check with 200: %s ms", new Series(millis).summary("%.0f"));
+                "leader killed -> another node answers leader-check with 200: %s ms", new Series(millis).summary("%.0f"));
         Report.line("load average after: %s", Machine.load());
     }
 }

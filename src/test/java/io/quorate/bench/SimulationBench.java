@@ -5,7 +5,7 @@ import io.quorate.sim.SeedSeries;
 /**
  * Runs a range of the simulation's seeds and measures how many run in a second. Exits with status 1 if a seed fails.
  *
- * <p>Arguments: number of seeds (10,000), first seed (1), threads (one for each processor).
+ * <p>Arguments: number of seeds (default 10,000), first seed (default 1), threads (default: one per processor).
  */
 public final class SimulationBench {
 
@@ -25,7 +25,7 @@ public final class SimulationBench {
         SeedSeries series = SeedSeries.run(first, seeds, threads);
 
         Report.line("%s", series);
-        Report.line("target in seeds per second: 20; load average after: %s", Machine.load());
+        Report.line("target: 20 seeds per second; load average after: %s", Machine.load());
         series.failureReport().ifPresent(System.out::println);
         System.exit(series.failureReport().isPresent() ? 1 : 0);
     }

@@ -20,10 +20,10 @@ import java.util.stream.Collectors;
  * Injects a series of random server and node failures into three nodes and a loaded primary with four replicas. At the
  * first violation it prints the seed, the round and the timeline, and exits with 1.
  *
- * <p>Arguments: number of rounds (20), seed (printed), number of the first round (1), version ({@code MYSQL_8_0}), then
- * any of {@code semi-sync}, {@code rejoin} and {@code keep-going}; see {@link SoakOption}. An uppercase argument, such as
- * {@code PRIMARY_KILLED+TLS+PURGED_LOGS}, forces a round's fault and circumstances. Several such arguments are used in
- * turn.
+ * <p>Arguments: number of rounds (default 20), seed (by default generated and printed), number of the first round
+ * (default 1), version (default {@code MYSQL_8_0}), then any of {@code semi-sync}, {@code rejoin} and
+ * {@code keep-going}; see {@link SoakOption}. An uppercase argument, such as {@code PRIMARY_KILLED+TLS+PURGED_LOGS},
+ * sets a round's fault and conditions instead of random ones. Several such arguments are used in turn.
  */
 public final class SoakBench {
 
@@ -45,7 +45,7 @@ public final class SoakBench {
                 .map(word -> SoakOption.valueOf(word.replace('-', '_').toUpperCase(Locale.ROOT)))
                 .collect(Collectors.toSet());
         Report.begin("Soak: " + rounds + " random failures of " + distribution
-                + (soakOptions.isEmpty() ? "" : ", " + soakOptions) + ", 1+4, three nodes, default settings");
+                + (soakOptions.isEmpty() ? "" : ", " + soakOptions) + ", 4 replicas, three nodes, default settings");
         Report.line("seed %d", seed);
         List<Round> passedRounds = new ArrayList<>();
         try (Sandbox sandbox = Sandbox.open(message -> {})) {
@@ -57,10 +57,10 @@ public final class SoakBench {
                     round -> {
                         passedRounds.add(round);
                         Report.line(
-                                "%4d  %-38s %s %6d ms without a row, %d rows lost, %d before fencing, %2d s %s%n      %s",
+                                "%4d  %-38s %s %6d ms outage, %d rows lost, %d rows before fencing, %2d s %s%n      %s",
                                 round.number(),
                                 round.fault(),
-                                round.isReplaced() ? "replaced" : "stays   ",
+                                round.isReplaced() ? "primary replaced " : "primary unchanged",
                                 round.outage().toMillis(),
                                 round.lost(),
                                 round.rowsBeforeFencing(),
@@ -81,19 +81,19 @@ public final class SoakBench {
     private static void report(List<Round> passedRounds) {
         Map<String, List<Round>> byFault = passedRounds.stream()
                 .collect(Collectors.groupingBy(
-                        round -> round.fault() + (round.isReplaced() ? "" : " (stays)"),
+                        round -> round.fault() + (round.isReplaced() ? "" : " (primary unchanged)"),
                         TreeMap::new,
                         Collectors.toList()));
-        Report.line("%nLongest time without an acknowledged row, in milliseconds: median (extremes)");
+        Report.line("%nLongest time without an acknowledged row, in milliseconds: median (min to max)");
         byFault.forEach((fault, rounds) -> Report.line(
-                "%-46s %s",
+                "%-58s %s",
                 fault,
                 new Series(rounds.stream()
                                 .mapToDouble(round -> round.outage().toMillis())
                                 .toArray())
                         .summary("%.0f")));
         Report.line(
-                "rounds passed %d, primaries replaced %d, rows lost that no reachable server had %d, load average after %s",
+                "rounds passed %d, primaries replaced %d, lost rows (on no reachable server) %d, load average after %s",
                 passedRounds.size(),
                 passedRounds.stream().filter(Round::isReplaced).count(),
                 passedRounds.stream().mapToInt(Round::lost).sum(),
@@ -106,7 +106,7 @@ public final class SoakBench {
                                 .orElse(0)
                         / 1000);
         Report.line(
-                "rows acknowledged by a replaced primary between waking and being fenced: %d",
+                "rows acknowledged by a replaced primary after it resumed and before it was fenced: %d",
                 passedRounds.stream().mapToInt(Round::rowsBeforeFencing).sum());
     }
 }

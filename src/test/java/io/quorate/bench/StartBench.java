@@ -9,7 +9,7 @@ import java.util.List;
  * Measures the time from launching {@code bin/quorate server} on an empty SQLite database to the first successful
  * health check, and the idle node's memory 30 seconds later.
  *
- * <p>Arguments: number of starts (10).
+ * <p>Arguments: number of starts (default 10).
  */
 public final class StartBench {
 
@@ -32,11 +32,11 @@ public final class StartBench {
                 Report.line("run %2d  %6.0f ms  %6.0f MB", i, node.millisToHealthy(), node.residentMegabytes());
             }
         }
-        Report.line("to the first healthy answer: %s ms", series(times).summary("%.0f"));
-        Report.line("resident at that moment: %s MB", series(memory).summary("%.0f"));
+        Report.line("time to the first successful health check: %s ms", series(times).summary("%.0f"));
+        Report.line("resident memory at that time: %s MB", series(memory).summary("%.0f"));
         try (NodeProcess node = NodeProcess.start(List.of())) {
             Waiting.pause(IDLE);
-            Report.line("resident after %d s idle: %.0f MB", IDLE.toSeconds(), node.residentMegabytes());
+            Report.line("resident memory after %d s idle: %.0f MB", IDLE.toSeconds(), node.residentMegabytes());
         }
         Report.line("load average after: %s", Machine.load());
     }

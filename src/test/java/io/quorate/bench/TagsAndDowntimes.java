@@ -26,7 +26,7 @@ final class TagsAndDowntimes implements CostBench.RequestSender {
                 : "/api/begin-downtime/" + server + "/bench/test/10m";
         PlainHttp.Response response = http.send("POST", path, "", "");
         if (!response.isOk()) {
-            throw new IOException("a change was answered with " + response);
+            throw new IOException("the tag or downtime request failed with the response " + response);
         }
     }
 

@@ -15,7 +15,7 @@ import java.util.List;
  * another node answers {@code leader-check} with 200. After a planned transfer, it runs until the new leader
  * acknowledges a write.
  *
- * <p>Arguments: number of runs of each (20).
+ * <p>Arguments: number of runs of each scenario (default 20).
  */
 public final class TakeoverBench {
 
@@ -26,7 +26,7 @@ public final class TakeoverBench {
 
     public static void main(String[] args) throws IOException {
         int runs = args.length > 0 ? Integer.parseInt(args[0]) : 20;
-        Report.begin("Leadership, 3 nodes on loopback, default times");
+        Report.begin("Leader change, 3 nodes on loopback, default timeouts");
         try (Network network = new LoopbackNetwork(3);
                 NodeGroup group = NodeGroup.of(network, KeyValueBench.options()).start()) {
             List<Double> transfers = new ArrayList<>();
@@ -41,13 +41,13 @@ public final class TakeoverBench {
             List<Double> writes = new ArrayList<>();
             for (int i = 1; i <= runs; i++) {
                 double[] millis = kill(group);
-                Report.line("kill %2d  leader %6.0f ms  first write %6.0f ms", i, millis[0], millis[1]);
+                Report.line("kill %2d  new leader %6.0f ms  first write %6.0f ms", i, millis[0], millis[1]);
                 kills.add(millis[0]);
                 writes.add(millis[1]);
             }
             Report.line("planned transfer -> the new leader acknowledged a write: %s ms", summary(transfers));
-            Report.line("leader killed -> another answers leader-check with 200: %s ms", summary(kills));
-            Report.line("leader killed -> it acknowledged a write: %s ms", summary(writes));
+            Report.line("leader killed -> another node answers leader-check with 200: %s ms", summary(kills));
+            Report.line("leader killed -> the new leader acknowledged a write: %s ms", summary(writes));
         }
         Report.line("load average after: %s", Machine.load());
     }
@@ -74,7 +74,7 @@ public final class TakeoverBench {
         void write() throws IOException {
             PlainHttp.Response response = http.send("POST", "/hraftd/key", "", "{\"takeover\":\"x\"}");
             if (!response.isOk()) {
-                throw new IOException("the new leader answers a write with " + response);
+                throw new IOException("the write to the new leader failed with the response " + response);
             }
         }
     }

@@ -21,7 +21,7 @@ final class Waiting {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
-                throw new TimeoutException("waited " + TIMEOUT.toSeconds() + " s without success for: " + description);
+                throw new TimeoutException("timed out after " + TIMEOUT.toSeconds() + " s waiting for: " + description);
             }
             pause(POLL_INTERVAL);
         }

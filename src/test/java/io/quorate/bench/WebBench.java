@@ -5,10 +5,10 @@ import io.quorate.dashboard.web.SampleFleet;
 import java.util.stream.DoubleStream;
 
 /**
- * Time from navigation to the first painted frame that shows the fleet, in headless Chromium with an empty cache. The
- * node serves a synthetic view of 1,000 servers on loopback.
+ * Measures the time from navigation to the first painted frame that shows the fleet, in headless Chromium with an
+ * empty cache. The node serves a synthetic view of 1,000 servers on loopback.
  *
- * <p>Argument: page loads per measurement (10), after three that warm the node up.
+ * <p>Argument: page loads per measurement (default 10). Three warm-up loads precede them.
  */
 public final class WebBench {
 

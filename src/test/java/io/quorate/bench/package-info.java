@@ -1,6 +1,6 @@
 /**
  * Benchmarks that measure Quorate on real servers and print tables: {@code bin/bench NAME}. The results are in
- * {@code docs/performance.md}.
+ * {@code docs/reference/performance.md}.
  *
  * <p>They use the product unmodified, as a user does, and are not part of the jar.
  *

@@ -230,7 +230,7 @@ class CommandLineTest {
               db2:3306  stop replication
                   STOP REPLICA
 
-            Afterwards
+            Resulting topology
               db3
               + db2
             Risk: db3 lags
@@ -436,6 +436,6 @@ class CommandLineTest {
         node.answer("graceful-master-takeover-auto/shop", Reply.error(500, "vetoed", TAKEOVER_RECOVERY));
         assertThat(run("takeover", "shop")).isEqualTo(1);
         assertThat(terminal.stderr()).isEqualTo("vetoed");
-        assertThat(terminal.stdout()).isEqualTo("What was done: quorate-client recovery-steps 7");
+        assertThat(terminal.stdout()).isEqualTo("To list the steps that ran: quorate-client recovery-steps 7");
     }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ControlCharactersTest {
 
-    /** The JSON form of the text, which is also the form that must be printed. */
+    /** Text with JSON-escaped control characters. The client must print it with the same escapes. */
     private static final String ESCAPED = "a\\nb\\u001b[2J\\u009b";
 
     private static RecordedTerminal run(ScriptedNode.Reply reply, String... line) {

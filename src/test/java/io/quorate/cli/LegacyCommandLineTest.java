@@ -101,7 +101,7 @@ class LegacyCommandLineTest {
     @Test
     void explainsAnUnsupportedCommand() {
         assertThat(run("-c redeploy-internal-db")).isOne();
-        assertThat(terminal.stderr()).contains("redeploy-internal-db is not offered: nodes bring their tables");
+        assertThat(terminal.stderr()).contains("redeploy-internal-db is not supported: nodes bring their tables");
     }
 
     @Test

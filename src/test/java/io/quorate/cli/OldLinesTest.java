@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs each line of old-client-lines.txt and checks the requests, the output and the exit code. */
+/** Runs each orchestrator-client command in old-client-lines.txt and checks its requests, output and exit code. */
 class OldLinesTest {
 
     private static final Pattern WORD = Pattern.compile("'([^']*)'|(\\S+)");

@@ -24,7 +24,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests {@code why} and {@code readiness} with documents serialized as a node serializes them. */
+/** Tests the {@code why} and {@code readiness} commands with responses serialized by the node's own codec. */
 class ReadinessCommandsTest {
 
     private static final Readiness READY_CLUSTER =
@@ -118,7 +118,7 @@ class ReadinessCommandsTest {
                   NO  cluster_filter   no filter for automatic recovery covers the cluster
                                        db1:3306, alias 'orders' (RecoverMasterClusterFilters)
                                        set by RecoverMasterClusterFilters
-                                       do     quorate-client policy orders set
+                                       remedy quorate-client policy orders set
                                               recoverPrimary=true; or add "orders" to
                                               RecoverMasterClusterFilters on every node, and
                                               reload them (SIGHUP)

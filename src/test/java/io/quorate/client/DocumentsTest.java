@@ -66,8 +66,8 @@ class DocumentsTest {
     }
 
     /**
-     * A list entry is only a summary. A single cluster's document wraps the summary and adds a forecast for each
-     * source.
+     * The readiness list contains only summaries. The document for a single cluster wraps the summary and adds a
+     * failover forecast for the primary and for each intermediate source.
      */
     @Test
     void readsClusterReadiness() {

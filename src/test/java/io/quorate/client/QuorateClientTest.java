@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests retries, leader detection and error reporting with both HTTP transports. */
 @ParameterizedClass
-@MethodSource("ways")
+@MethodSource("clientFactories")
 class QuorateClientTest {
 
     private static final Duration SHORT_RETRY_PERIOD = Duration.ofMillis(300);
@@ -156,13 +156,13 @@ class QuorateClientTest {
         QuorateClient retryingClient =
                 client(ClientSettings.of(firstNode.address()).withPatience(Duration.ofSeconds(30)));
         await(retryingClient.notes().tag(new ServerKey("db2", 3306), "role=backup & more"));
-        List<Request> request = firstNode.requests();
-        assertThat(request).hasSize(2);
-        assertThat(request.get(0).method()).isEqualTo("POST");
-        assertThat(request.get(0).uri()).isEqualTo("tag/db2/3306?tag=role%3Dbackup%20%26%20more");
-        assertThat(request.get(0).header("X-Request-Id"))
+        List<Request> requests = firstNode.requests();
+        assertThat(requests).hasSize(2);
+        assertThat(requests.get(0).method()).isEqualTo("POST");
+        assertThat(requests.get(0).uri()).isEqualTo("tag/db2/3306?tag=role%3Dbackup%20%26%20more");
+        assertThat(requests.get(0).header("X-Request-Id"))
                 .isPresent()
-                .isEqualTo(request.get(1).header("X-Request-Id"));
+                .isEqualTo(requests.get(1).header("X-Request-Id"));
     }
 
     @Test
@@ -172,11 +172,11 @@ class QuorateClientTest {
         QuorateClient retryingClient =
                 client(ClientSettings.of(firstNode.address()).withPatience(Duration.ofSeconds(30)));
         await(retryingClient.operations().stopReplica(new ServerKey("db2", 3306)));
-        List<Request> request = firstNode.requests();
-        assertThat(request).hasSize(2);
-        assertThat(request.get(0).header("X-Request-Id"))
+        List<Request> requests = firstNode.requests();
+        assertThat(requests).hasSize(2);
+        assertThat(requests.get(0).header("X-Request-Id"))
                 .isPresent()
-                .isEqualTo(request.get(1).header("X-Request-Id"));
+                .isEqualTo(requests.get(1).header("X-Request-Id"));
     }
 
     @Test
@@ -194,7 +194,7 @@ class QuorateClientTest {
     @Test
     void retriesARecoveryWithTheSameIdThenReportsAnUnknownOutcome() {
         firstNode.script(request -> Reply.broken());
-        // Time for two attempts on a busy machine.
+        // Three seconds allow two attempts, even on a busy machine.
         QuorateClient client = client(ClientSettings.of(firstNode.address()).withPatience(Duration.ofSeconds(3)));
         assertThatThrownBy(() -> await(client.recoveries().recover(new ServerKey("db2", 3306))))
                 .isInstanceOfSatisfying(QuorateException.OutcomeUnknown.class, unknown -> {
@@ -328,10 +328,10 @@ class QuorateClientTest {
         firstNode.answer("clusters-info", Reply.text(200, "<html>welcome</html>"));
         assertThatThrownBy(() -> await(singleNodeClient().clusters().all()))
                 .isInstanceOf(QuorateException.Unexpected.class)
-                .hasMessageContaining("no JSON: <html>welcome</html>");
+                .hasMessageContaining("not JSON: <html>welcome</html>");
         assertThatThrownBy(() -> await(singleNodeClient().nodes().leader()))
                 .isInstanceOf(QuorateException.Unexpected.class)
-                .hasMessageEndingWith("it does not know raft-leader");
+                .hasMessageEndingWith("unknown API path raft-leader");
     }
 
     @Test

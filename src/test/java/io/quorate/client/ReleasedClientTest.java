@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Programs compiled against a released client keep linking. Add to the list at a release; never remove from it. */
+/**
+ * Checks that the client library stays binary compatible with earlier releases. At each release, add the new
+ * signatures to {@code client-signatures.txt}; never remove any.
+ */
 class ReleasedClientTest {
 
     @Test

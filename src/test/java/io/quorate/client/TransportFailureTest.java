@@ -13,9 +13,9 @@ class TransportFailureTest {
     @Test
     void schemeMismatchSuggestsTheOtherScheme() {
         assertThat(TransportFailure.sentence(new IOException("HTTP/1.1 header parser received no bytes")))
-                .endsWith("its address begins with https://");
+                .endsWith("connect with https://");
         assertThat(TransportFailure.sentence(new SSLException("Unsupported or unrecognized SSL message")))
-                .endsWith("its address begins with http://");
+                .endsWith("connect with http://");
     }
 
     @Test

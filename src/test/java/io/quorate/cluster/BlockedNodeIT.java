@@ -148,8 +148,9 @@ class BlockedNodeIT {
     }
 
     /**
-     * The kernel cannot finish an exit on a frozen file system: until the thaw the process is a zombie, or waits to close its
-     * files. In both states it has no memory. Reading its command line instead could block until the thaw.
+     * Treats a process that has released its memory as exited. The kernel cannot finish an exit while the file system
+     * is frozen: the process is a zombie or waits to close its files, but in both states its memory is released.
+     * Reading the process's command line instead could block until the file system is thawed.
      */
     private static boolean hasExited(ClusterNode node) {
         try {

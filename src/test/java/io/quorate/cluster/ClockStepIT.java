@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Steps of the wall clock of node and server processes. Their monotonic clocks are left alone. */
+/** Tests sudden changes (steps) of the wall clock on nodes and servers. Their monotonic clocks are not changed. */
 class ClockStepIT {
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -92,9 +92,9 @@ class ClockStepIT {
             steppedNode.kill();
             clock.set(AHEAD);
             steppedNode.start();
-            // A starting node forwards reads to the leader, and the downtime has expired for the node until it has
-            // aligned
-            // its clock. Only the node's own answer after the alignment shows the end on the faked clock.
+            // A starting node forwards reads to the leader, and considers the downtime expired until it has
+            // aligned its clock with the Raft cluster's. Only after that does the node itself answer, with the
+            // downtime's end time shifted by the fake clock's offset.
             group.await("the restarted node honours the downtime", Duration.ofMinutes(5), () -> {
                 assertThat(steppedNode.isRunning()).as(steppedNode::logOutput).isTrue();
                 LockSupport.parkNanos(Duration.ofMillis(500).toNanos());
@@ -160,7 +160,10 @@ class ClockStepIT {
         return clock;
     }
 
-    /** Starts a primary with two replicas. Semi-sync makes a recovery check whether the replicas have restarted. */
+    /**
+     * Starts a primary with two replicas. Semi-sync is enabled so that a recovery has to check whether the replicas
+     * have restarted.
+     */
     private SandboxServer startServers(ServerDistribution distribution, List<String> prefix) {
         Sandbox sandbox = TestServers.sandbox(distribution);
         SandboxHost host = new SandboxHost(SandboxHost.LOOPBACK.address(), prefix);
@@ -215,7 +218,7 @@ class ClockStepIT {
         for (SandboxServer replica : servers.subList(1, servers.size())) {
             await(
                     group,
-                    node + " sees " + replica + " replicate",
+                    node + " reports that " + replica + " is replicating",
                     () -> get(node, "instances/" + replica.key())
                             .path("isReplicating")
                             .asBoolean());

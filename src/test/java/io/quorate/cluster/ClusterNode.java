@@ -58,7 +58,7 @@ public final class ClusterNode {
         this.raftAddress = raftAddress;
     }
 
-    /** Counts from 0. */
+    /** The node's zero-based index in its {@link NodeGroup}. */
     public int number() {
         return number;
     }
@@ -189,13 +189,12 @@ public final class ClusterNode {
         return new PlainHttp(httpAddress, timeout, sockets);
     }
 
-    /** Empty if the node does not respond. */
+    /** Sends a GET request. Returns empty if the node does not respond. */
     public Optional<PlainHttp.Response> get(String path) {
         return request("GET", path, "", "");
     }
 
-    /**
-     * Empty if the node does not respond.
+    /** Sends a request. Returns empty if the node does not respond.
      *
      * @param headers header lines, each ending in CR LF
      */

@@ -10,7 +10,7 @@ class CrashIT {
 
     private static final Network NETWORK = new LoopbackNetwork(3);
 
-    /** The retained Raft log spans several snapshots, as it does with large values. */
+    /** The nodes retain Raft log entries across several snapshots, as they do in production with large values. */
     private static final NodeGroup GROUP = NodeGroup.of(
             NETWORK,
             NodeOptions.fromClasspath().with("RaftSnapshotEntries", "50").with("RaftKeepEntries", "220"));

@@ -258,7 +258,7 @@ class DashboardsIT {
             NOTIFICATIONS.clear();
             Object newLeader = client.call("Raft", "transferLeadership", "");
             group.await(
-                    "the leader change",
+                    "JMX reports the leader change",
                     () -> NOTIFICATIONS.stream()
                             .anyMatch(notification -> notification.getType().equals("quorate.leader.changed")
                                     && ((CompositeData) notification.getUserData())

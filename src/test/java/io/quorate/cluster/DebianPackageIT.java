@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Properties;
 import org.junit.jupiter.api.Test;
 
-/** Installs the package with dpkg in a {@link PrivateRoot}. No systemd runs there, so the test starts the unit's command. */
+/**
+ * Installs the package with dpkg in a {@link PrivateRoot}. Because systemd does not run there, the test runs the
+ * service's {@code ExecStart} command itself.
+ */
 class DebianPackageIT {
 
     private static final String CONFIGURATION_FILE = "/etc/quorate.conf.json";

@@ -94,7 +94,7 @@ class ExportersIT {
         return builder.start();
     }
 
-    /** The first group of the next message that matches. */
+    /** Waits for a syslog message that matches the pattern, and returns the first capturing group. */
     private static String receive(DatagramSocket syslog, String pattern) throws IOException {
         while (true) {
             DatagramPacket packet = new DatagramPacket(new byte[4096], 4096);

@@ -23,7 +23,7 @@ final class FakeClock implements AutoCloseable {
     private final Path processIds;
     private Duration offset = Duration.ZERO;
 
-    /** @param file is created, with a few more files next to it */
+    /** @param file the file that will hold the clock offset; helper files are created in the same folder */
     FakeClock(Path file) {
         this.file = file;
         this.processIds = file.resolveSibling(file.getFileName() + ".pids");
@@ -34,7 +34,7 @@ final class FakeClock implements AutoCloseable {
         return LIBRARY.isPresent() ? Optional.empty() : Optional.of("libfaketime is not installed");
     }
 
-    /** A command prefix that keeps the process ID. */
+    /** A command prefix that runs a command with this clock. It uses {@code exec}, so the process ID is unchanged. */
     List<String> commandPrefix() {
         return List.of(
                 "sh",
@@ -54,7 +54,7 @@ final class FakeClock implements AutoCloseable {
         return offset;
     }
 
-    /** Sets the difference from the real time. Running processes follow within two seconds. */
+    /** Sets the difference from the real time. Running processes see the change within two seconds. */
     void set(Duration newOffset) {
         offset = newOffset;
         try {

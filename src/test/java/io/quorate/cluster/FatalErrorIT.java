@@ -13,10 +13,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The exit status of a node that runs without {@code -XX:+ExitOnOutOfMemoryError}. */
+/** Tests the exit status of a node that runs without {@code -XX:+ExitOnOutOfMemoryError}. */
 class FatalErrorIT {
 
-    /** A node that reports an error as uncaught in the thread whose name arrives on standard input. */
+    /** A node that reads a thread name from standard input, then simulates an uncaught error in that thread. */
     static final class FailingNode {
         private FailingNode() {}
 
@@ -51,8 +51,8 @@ class FatalErrorIT {
             for (String thread : List.of("quorate-akka.actor.default-dispatcher", "main")) {
                 node.start();
                 group.leader();
-                try (OutputStream in = node.process().getOutputStream()) {
-                    in.write(thread.getBytes(StandardCharsets.UTF_8));
+                try (OutputStream stdin = node.process().getOutputStream()) {
+                    stdin.write(thread.getBytes(StandardCharsets.UTF_8));
                 }
                 assertThat(node.awaitExit()).as("after an error in %s", thread).isNotZero();
             }

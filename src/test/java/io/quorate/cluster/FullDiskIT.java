@@ -13,7 +13,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * A node whose disk is full exits with the reason. The others keep serving, and the node rejoins once there is space.
+ * A node whose disk is full prints the reason and exits. The other nodes keep serving clients, and the node rejoins
+ * once there is free space.
  */
 class FullDiskIT {
 

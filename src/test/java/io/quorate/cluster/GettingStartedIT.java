@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the configuration and the shell commands of docs/getting-started.md in the order of the page. The test replaces
+ * Runs the configuration and the shell commands of docs/getting-started.md in the order shown there. The test replaces
  * only the server names and the HTTP port, and it stops or starts the test server where the page uses ssh.
  */
 class GettingStartedIT {
@@ -131,7 +131,7 @@ class GettingStartedIT {
 
     private void controlService(SandboxServer server, String action) {
         if (action.equals("stop")) {
-            assertThat(server.isSeenReadOnly()).as("the page stops the primary").isFalse();
+            assertThat(server.isSeenReadOnly()).as("the server to stop must be the writable primary").isFalse();
             server.stop();
             awaitPrimaryOtherThan(server);
         } else {
@@ -166,7 +166,7 @@ class GettingStartedIT {
         return output;
     }
 
-    /** Bash parses the command, with functions that run the classes under test in place of the two launchers. */
+    /** Starts the command in Bash. Shell functions replace the two launcher scripts and run the classes under test. */
     private Process start(String command, Path outputFile) throws IOException {
         String script = launcher("quorate", Main.class)
                 + launcher("quorate-client", ClientMain.class)

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The README's first command, in a fresh clone of the committed sources. */
+/** Runs the README's first command in a fresh clone of the committed sources. */
 @Tag("long")
 class GitCloneIT {
 

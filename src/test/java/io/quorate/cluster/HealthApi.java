@@ -16,7 +16,7 @@ final class HealthApi {
 
     private HealthApi() {}
 
-    /** Empty if the node does not answer. */
+    /** The response body; an empty JSON object if the node does not answer. */
     static JsonNode json(ClusterNode node, String path) {
         try {
             return JSON.readTree(node.get(path).map(PlainHttp.Response::body).orElse("{}"));
@@ -25,7 +25,7 @@ final class HealthApi {
         }
     }
 
-    /** 0 if the node does not answer. */
+    /** The HTTP status; 0 if the node does not answer. */
     static int status(ClusterNode node, String path) {
         return node.get(path).map(PlainHttp.Response::status).orElse(0);
     }
@@ -34,7 +34,7 @@ final class HealthApi {
         return json(node, "/api/v2/node").path("problems").findValuesAsText("code");
     }
 
-    /** The part of the readiness that describes the nodes. */
+    /** The part of the readiness report that describes the nodes. */
     static JsonNode nodeReadiness(ClusterNode node) {
         return json(node, "/api/v2/readiness").path("nodes");
     }

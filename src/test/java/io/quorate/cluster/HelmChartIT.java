@@ -124,7 +124,7 @@ class HelmChartIT {
         }
     }
 
-    /** Provides what the image, the volumes and the cluster's DNS would. */
+    /** Creates the files and host names that the image, the volumes and Kubernetes DNS provide in a real pod. */
     private static void provision(PrivateRoot root, Network network, Certificates.IssuedCertificate tls)
             throws IOException {
         root.unpack("/opt/quorate");
@@ -161,7 +161,7 @@ class HelmChartIT {
                 .toList();
     }
 
-    /** Uses the longest release name that Helm accepts. */
+    /** Renders the chart with the longest release name that Helm accepts. */
     private static String render(String values) {
         return api.run("helm", "template", "x".repeat(53), CHART, REQUIRED_VALUES, "--set=" + values);
     }

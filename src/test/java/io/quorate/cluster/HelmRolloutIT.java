@@ -41,7 +41,7 @@ class HelmRolloutIT {
         try (api) {
             api.start();
             api.startControllers();
-            // The first install is of a chart that leaves updates to the StatefulSet.
+            // First install an older form of the chart, which relies on the StatefulSet's own rolling update.
             String previousChart = folder + "/earlier";
             Commands.run("cp", "-r", CHART, previousChart);
             Commands.run("sed", "-i", "/updateStrategy:/d", previousChart + "/templates/statefulset.yaml");
@@ -82,7 +82,7 @@ class HelmRolloutIT {
         }
     }
 
-    /** Runs the hook's script with its environment and the permissions of its service account. */
+    /** Runs the Helm hook's script with its environment and the permissions of its service account. */
     private Process startJob() throws IOException {
         Path manifests = Files.writeString(folder.resolve("hooks.yaml"), api.run("helm", "get", "hooks", "quorate"));
         JsonNode pod = new ObjectMapper()

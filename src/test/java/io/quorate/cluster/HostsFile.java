@@ -8,7 +8,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The only source of host names for the JVMs that are started with {@link #jvmOption}. A test changes it as it would DNS. */
+/** A hosts file that replaces DNS for JVMs started with {@link #jvmOption}. Tests edit it to simulate DNS changes. */
 final class HostsFile {
 
     private final Path path;

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code FenceIsolatedPrimary} and {@code conf/haproxy-mysql.cfg} in three network namespaces. */
+/** Tests {@code FenceIsolatedPrimary} and {@code conf/haproxy-mysql.cfg} in three network namespaces. */
 class IsolatedDataCenterIT {
     private static final Path HAPROXY = Path.of("/usr/sbin/haproxy");
 
@@ -51,7 +51,8 @@ class IsolatedDataCenterIT {
         Assumptions.assumeTrue(Files.isExecutable(HAPROXY), "HAProxy is not installed");
         try (Sandbox sandbox = Sandbox.open(message -> {});
                 DataCenters centers = new DataCenters(NodeOptions.javaCommand())) {
-            // Without the stall wait, only the policy's own wait keeps the two sides apart.
+            // With PrimaryStallSeconds = 0, only the delay that FenceIsolatedPrimary adds prevents the old and the
+            // new primary from being writable at the same time.
             centers.start(
                     sandbox,
                     ServerDistribution.MYSQL_8_0,
@@ -185,7 +186,7 @@ class IsolatedDataCenterIT {
                 .start();
     }
 
-    /** The data centers, counted from 0, that several new connections reach. */
+    /** Opens several connections through HAProxy, and returns the zero-based numbers of the data centers reached. */
     private static Set<Integer> centersReachedVia(int port) throws SQLException {
         Set<Integer> reached = new HashSet<>();
         for (int i = 0; i < 3; i++) {

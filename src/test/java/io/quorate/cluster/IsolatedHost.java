@@ -45,7 +45,7 @@ final class IsolatedHost implements Network {
         setServersResolvable(true);
     }
 
-    /** Serves a loopback port of this machine at both addresses that {@link #SERVERS_HOST_NAME} can have. */
+    /** Forwards {@code port} on both possible addresses of {@link #SERVERS_HOST_NAME} to a local loopback port. */
     void expose(int port, int loopbackPort) throws IOException {
         for (String address : addresses) {
             relays.add(new TcpRelay(address, port, loopbackPort));
@@ -56,7 +56,7 @@ final class IsolatedHost implements Network {
         return addresses.get(addressIndex);
     }
 
-    /** With false, lookups of {@link #SERVERS_HOST_NAME} go to the silent DNS server. */
+    /** If the argument is false, lookups of {@link #SERVERS_HOST_NAME} go to the unresponsive DNS server. */
     void setServersResolvable(boolean isListed) {
         try {
             // Written in place, because a bind mount keeps showing a file that was replaced.
@@ -69,13 +69,13 @@ final class IsolatedHost implements Network {
         }
     }
 
-    /** Sends lookups of the host's own name to the silent DNS server. */
+    /** Sends lookups of the host's own name to the unresponsive DNS server. */
     void unlistOwnName() {
         ownName = "";
         setServersResolvable(true);
     }
 
-    /** Moves the name to the other address. The old one goes silent. */
+    /** Points {@link #SERVERS_HOST_NAME} at the other address, and drops all server traffic at the old address. */
     void moveServers() {
         heal();
         dropServerTraffic();
@@ -140,7 +140,7 @@ final class IsolatedHost implements Network {
     @Override
     public void close() {
         try (network) {
-            // Sockets that still retransmit keep the namespace alive, and with it the names of its links.
+            // Sockets that still retransmit keep the namespace alive, so the names of its links would stay in use.
             heal();
             runInNamespace("ip", "link", "del", "eth0");
             runInNamespace("ip", "link", "del", "eth1");

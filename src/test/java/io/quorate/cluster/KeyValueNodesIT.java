@@ -158,8 +158,8 @@ class KeyValueNodesIT {
     }
 
     /**
-     * The leader's log is not kept, so it restarts as a new node with the same name. It must not bootstrap a second
-     * cluster.
+     * The leader's Raft log is not durable, so the leader restarts as a new node with the same name. That node must not
+     * bootstrap a second cluster.
      */
     private ClusterNode killAndRestartLeader(ClusterNode first) {
         group.await("the first node knows its peers", () -> peersOf(first).split("\",\"").length == 3);
@@ -213,6 +213,6 @@ class KeyValueNodesIT {
     }
 
     private void awaitVoters(ClusterNode contactNode, int count) {
-        group.await(count + " voters", () -> RaftStats.voters(contactNode) == count);
+        group.await("there are " + count + " voters", () -> RaftStats.voters(contactNode) == count);
     }
 }

@@ -15,17 +15,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
-/** A client at each node that writes new keys, each once, and remembers which were acknowledged. */
+/** Runs one client per node. Each client writes unique keys and records which writes were acknowledged. */
 final class KeyWriters implements AutoCloseable {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** The interval across all nodes, so that a larger cluster does not overload a small machine. */
+    /** The write interval of all clients combined, so that a larger cluster does not overload a small machine. */
     private static final Duration WRITE_INTERVAL = Duration.ofMillis(80);
 
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
 
-    /** Below the maximum number of keys in a list response. */
+    /** Must be lower than the maximum number of keys in a list response. */
     private static final int KEYS_PER_PREFIX = 5_000;
 
     private final AtomicInteger numbers = new AtomicInteger();
@@ -74,7 +74,7 @@ final class KeyWriters implements AutoCloseable {
         return "soak/" + number / KEYS_PER_PREFIX + "/";
     }
 
-    /** Large writes make a node's files grow, which a full disk needs in order to fail. */
+    /** Makes each write larger. A node only notices a full disk when its files have to grow. */
     void setPadding(int bytes) {
         padding = "x".repeat(bytes);
     }

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** etcd and kube-apiserver on loopback, without kubelets. Its clients ignore the user's own clusters. */
+/**
+ * Runs etcd and kube-apiserver on the loopback interface, without kubelets. kubectl and helm get a private kubeconfig,
+ * so they never contact the user's own Kubernetes clusters.
+ */
 final class KubernetesApi implements AutoCloseable {
 
     private final Path folder;

@@ -25,6 +25,7 @@ class LinkHealingIT {
     /** TCP retransmits about 51 s and 105 s after the first loss, and not in between. */
     private static final Duration LONG_PARTITION = Duration.ofSeconds(57);
 
+    /** Expires before the next TCP retransmission, so the nodes must reconnect without waiting for it. */
     private static final Duration LESS_THAN_RETRANSMISSION_DELAY = Duration.ofSeconds(40);
 
     private NamespaceNetwork network;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows docs/migrating.md from orchestrator's configuration, backend and grants to a failover with its hook. */
+/** Follows docs/migrating.md: takes over orchestrator's configuration, backend and grants, then runs a failover. */
 @Tag("long")
 class MigrationRecipeIT {
 

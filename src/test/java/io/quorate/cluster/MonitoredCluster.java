@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 /** A primary with two replicas, monitored by three node processes in three data centers. Node 0 leads. */
 public final class MonitoredCluster implements AutoCloseable {
 
-    /** The MySQL account of nodes 1 and 2, which lets a link tell their connections from the leader's. */
+    /** The MySQL account of nodes 1 and 2, so that a test proxy can distinguish their connections from the leader's. */
     static final String FOLLOWER_ACCOUNT = "followers";
 
     static final List<String> DATA_CENTERS = List.of("east", "central", "west");
@@ -30,7 +30,7 @@ public final class MonitoredCluster implements AutoCloseable {
     private final SandboxTopology servers;
     private final NodeGroup group;
 
-    /** @param options their settings override those of the sample */
+    /** @param options node options, whose settings override those of the sample configuration file */
     public MonitoredCluster(TopologyBuilder topology, String sample, NodeOptions options) throws IOException {
         Map<String, String> settings = SampleSettings.withoutListeners(sample);
         settings.keySet().removeAll(HOST_SPECIFIC_KEYS);
@@ -71,7 +71,7 @@ public final class MonitoredCluster implements AutoCloseable {
         group.nodes().forEach(starter);
         group.awaitHealthy();
         await(
-                "node 0 is preferred",
+                "node 0 is the preferred leader",
                 () -> group.node(0)
                         .request("POST", "/api/v2/raft/members/n0/priority/100", "", "")
                         .filter(response -> response.status() == 200)
@@ -80,7 +80,7 @@ public final class MonitoredCluster implements AutoCloseable {
         awaitReady(servers.primary());
     }
 
-    /** Waits until every node sees both replicas below this primary, and the leader would replace it. */
+    /** Waits until every node sees both replicas replicating from this primary, and the leader could fail it over. */
     public void awaitReady(SandboxServer primary) {
         for (ClusterNode node : group.nodes()) {
             await(
@@ -94,7 +94,7 @@ public final class MonitoredCluster implements AutoCloseable {
                                             .equals(primary.key().toString())));
         }
         await(
-                primary + " could be replaced by the leader",
+                "the leader is ready to fail over " + primary,
                 () -> whyReport(0, primary).at("/primary/isRepaired").asBoolean());
     }
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Three nodes that store their Raft logs in MySQL. Each has its own database and its own link to the server. */
+/** Three nodes that store their Raft logs in MySQL. Each has its own database and its own proxy to the server. */
 class MysqlGroupIT {
 
     private static final int SIZE = 3;
@@ -66,7 +66,7 @@ class MysqlGroupIT {
         NETWORK.close();
     }
 
-    /** Combines what the next two tests check in CI: a restart after a kill, and the loss of the leader under load. */
+    /** In CI, the next two tests cover this in parts: a restart after a kill, and the loss of the leader under load. */
     @Test
     @Tag("long")
     void aKilledLeaderIsReplacedAndRestartsFromItsDatabase() {

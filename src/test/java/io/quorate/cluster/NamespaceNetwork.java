@@ -173,14 +173,14 @@ public final class NamespaceNetwork implements Network {
         return subnet + ".254";
     }
 
-    /** The node's current address for its peers; {@link #nodeHosts} keeps the first one. */
+    /** The node's current address for its peers; {@link #nodeHosts} always returns the initial address. */
     String address(int node) {
         return peerAddressOf(node + 1);
     }
 
     /**
-     * Gives the node a new address for its peers, and returns it. The old address goes silent: a process that is killed
-     * after this call cannot close its connections, as when a pod's host is lost.
+     * Gives the node a new address for its peers, and returns it. The old address stops responding: a process that is
+     * killed after this call cannot close its connections, as when a pod's host is lost.
      */
     String changeAddress(int node) {
         runIpInNamespace(node + 1, "addr", "del", address(node) + "/25", "dev", "eth0");
@@ -287,8 +287,8 @@ public final class NamespaceNetwork implements Network {
     }
 
     /**
-     * Removes the owner's links, namespaces and bridges. The links are deleted by name, because the kernel keeps a deleted
-     * namespace and its links for as long as a socket in it retransmits.
+     * Removes the links, namespaces and bridges whose names start with the prefix. Links are deleted by name, because
+     * the kernel keeps a deleted namespace and its links for as long as a socket in it retransmits.
      */
     private static void remove(String owner) {
         for (String line : Commands.run("ip", "netns", "list").split("\n")) {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** A node's configuration file, rewritten on every change. Values are JSON. */
+/** A node's configuration file, rewritten on every change. Each value is given as JSON text. */
 final class NodeConfigFile {
 
     private final Path path;

@@ -3,7 +3,10 @@ package io.quorate.cluster;
 import java.time.Duration;
 import java.util.function.BiConsumer;
 
-/** A fault that the node soak injects. {@link NodeSoakCluster#endFaults} ends the lasting faults. */
+/**
+ * A fault that the node soak test injects; docs/internals/node-soak.md describes each one.
+ * {@link NodeSoakCluster#endFaults} ends the faults that last for a period of time.
+ */
 enum NodeFault {
     PARTITION(Scope.NODE_NETWORK, (cluster, target) -> {
         cluster.peersOf(target.node()).forEach(peer -> cluster.dropBothWays(target.node(), peer));
@@ -21,6 +24,7 @@ enum NodeFault {
     ONE_WAY_IN(Scope.NODE_NETWORK, (cluster, target) -> {
         cluster.peersOf(target.node()).forEach(peer -> cluster.network().drop(peer, target.node()));
     }),
+    /** Disconnects the node from both its peers and the database servers. */
     BLACKOUT(Scope.NODE_NETWORK, (cluster, target) -> {
         PARTITION.begin(cluster, target);
         cluster.network().dropServerTraffic(target.node());
@@ -39,10 +43,10 @@ enum NodeFault {
     WIPE(Scope.STORE, (cluster, target) -> cluster.wipe(target.node())),
     ROLLBACK(Scope.STORE, (cluster, target) -> cluster.restoreSnapshot(target.node()));
 
-    /** Decides which faults can be combined. */
+    /** What a fault affects. The scope determines which faults can be combined. */
     enum Scope {
         NODE_NETWORK,
-        /** Also affects the target's partner. */
+        /** Affects the network of two nodes: the target and its partner. */
         PAIR_NETWORK,
         CLOCK,
         /** Stops or restarts the process. */
@@ -51,7 +55,7 @@ enum NodeFault {
         STORE
     }
 
-    /** Node numbers. */
+    /** The number of the affected node, and that of the second node for faults that affect a pair of nodes. */
     record Target(int node, int partner) {}
 
     private final Scope scope;

@@ -30,7 +30,7 @@ public final class NodeGroup implements AutoCloseable {
 
     private final Path folder;
     private final List<ClusterNode> nodes;
-    private final Thread shutdownHook = new Thread(this::killAll, "end-nodes");
+    private final Thread shutdownHook = new Thread(this::killAll, "kill-nodes");
 
     /** @param folder the nodes' parent folder, which {@link #close} deletes */
     NodeGroup(Path folder, List<ClusterNode> nodes) {
@@ -154,7 +154,7 @@ public final class NodeGroup implements AutoCloseable {
 
     /**
      * Tolerates one election, which a busy machine can cause. A disruptive node causes repeated elections, or returns
-     * with a term that is several ahead.
+     * with a much higher term.
      */
     void assertAtMostOneElectionSince(long term) {
         assertThat(term())

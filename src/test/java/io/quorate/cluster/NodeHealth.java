@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The node soak's health checks. */
+/** The health checks of the node soak test. */
 final class NodeHealth {
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -30,19 +30,19 @@ final class NodeHealth {
             Optional<PlainHttp.Response> response = node.get("/api/" + route);
             if (response.filter(PlainHttp.Response::isOk).isEmpty()) {
                 return Optional.of(
-                        route + " gives " + response.map(String::valueOf).orElse("no answer"));
+                        route + " returned " + response.map(String::valueOf).orElse("no answer"));
             }
         }
         Optional<JsonNode> status = read(node, "node");
         if (status.isEmpty()) {
-            return Optional.of("v2/node fails");
+            return Optional.of("did not return status 200 for /api/v2/node");
         }
         JsonNode problems = status.get().path("problems");
         if (!TOLERATED_PROBLEMS.containsAll(problems.findValuesAsText("code"))) {
             return Optional.of("reports " + problems);
         }
         int voters = RaftStats.voters(node);
-        return voters == size ? Optional.empty() : Optional.of("counts " + voters + " voters");
+        return voters == size ? Optional.empty() : Optional.of("reports " + voters + " voters instead of " + size);
     }
 
     /** An API v2 document; empty unless the status is 200. */

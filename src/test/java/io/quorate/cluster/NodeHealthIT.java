@@ -22,7 +22,7 @@ class NodeHealthIT {
     private static final String PROBLEM_CODE = "hooks_cannot_start";
     private static final NodeOptions OPTIONS = NodeOptions.fromClasspath().with("PreFailoverProcesses", "[\"true\"]");
 
-    /** Longer than a leader waits before a transfer. */
+    /** Longer than the time that an unhealthy leader waits before it transfers leadership. */
     private static final Duration OBSERVATION_PERIOD = Duration.ofSeconds(6);
 
     @Test
@@ -34,7 +34,7 @@ class NodeHealthIT {
             ClusterNode firstLeader = group.leader();
             await(
                     group,
-                    "one failure is survivable",
+                    "the cluster can survive one node failure",
                     () -> nodeReadiness(firstLeader).path("survivableFailures").asInt() == 1);
 
             ClusterNode secondLeader = breakHooksAndAwaitSuccessor(group, firstLeader);
@@ -46,7 +46,7 @@ class NodeHealthIT {
             third.kill();
             await(
                     group,
-                    "no failure is survivable",
+                    "the cluster cannot survive another node failure",
                     () -> nodeReadiness(secondLeader).path("survivableFailures").asInt(-1) == 0);
             assertNoTransferUntilANodeIsRepaired(group, secondLeader, firstLeader);
         }
@@ -63,7 +63,7 @@ class NodeHealthIT {
             String id = json(firstLeader, "/api/v2/raft").path("self").asText();
             await(
                     group,
-                    "the leader is preferred",
+                    "the leader is set as the preferred leader",
                     () -> firstLeader
                             .request("POST", "/api/v2/raft/members/" + id + "/priority/100", "", "")
                             .filter(PlainHttp.Response::isOk)
@@ -94,7 +94,7 @@ class NodeHealthIT {
             ClusterNode firstLeader = group.leader();
             await(
                     group,
-                    "one failure is survivable",
+                    "the cluster can survive one node failure",
                     () -> nodeReadiness(firstLeader).path("survivableFailures").asInt() == 1);
 
             ClusterNode secondLeader = breakHooksAndAwaitSuccessor(group, firstLeader);
@@ -148,7 +148,7 @@ class NodeHealthIT {
         }
     }
 
-    /** In the node's working directory. */
+    /** The shell that runs the node's hooks, located in the node's working directory. */
     private static Path shell(ClusterNode node) {
         return node.file().path().resolveSibling("sh");
     }
@@ -157,7 +157,7 @@ class NodeHealthIT {
         Files.createSymbolicLink(shell(node), Path.of("/bin/sh"));
     }
 
-    /** The reload only saves the wait for the next regular check. */
+    /** Also reloads the configuration, only so that the node notices the missing shell before its next check. */
     private static void removeShell(NodeGroup group, ClusterNode node) throws IOException {
         Files.delete(shell(node));
         node.get("/api/reload-configuration");

@@ -72,7 +72,7 @@ class NodeNamesIT {
 
         String peer = network.nodeHosts().get(1).peerAddress() + ":" + network.raftPort();
         group.await(
-                advertisingNode + " explains the mismatch",
+                advertisingNode + " logs the address mismatch",
                 () -> advertisingNode
                         .logOutput()
                         .lines()

@@ -12,12 +12,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * One round of the node soak. Nodes are named by role: 0 leads when the round begins, and the others follow in the order
- * of their numbers. {@link #toString} gives the script that {@link #parse} reads.
+ * The plan for one round of the node soak test. Nodes are identified by role: role 0 is the leader at the start of the
+ * round, and the higher roles are the nodes after it, in the order of their numbers. {@link #toString} returns a
+ * script that {@link #parse} reads.
  *
  * @param size the number of nodes
- * @param faults begin one after another in the first half of {@code length}, and end together
- * @param killsLeader whether the minority that dies with the primary must include the leader
+ * @param faults the faults, which start one after another in the first half of their duration and end together
+ * @param killsLeader whether the leader must be among the nodes that are killed together with the primary
  */
 record NodeRoundPlan(int size, List<Injection> faults, Duration length, boolean killsLeader) {
 
@@ -28,7 +29,7 @@ record NodeRoundPlan(int size, List<Injection> faults, Duration length, boolean 
 
     private static final int THREE_NODE_ROUNDS_PER_BLOCK = 12;
 
-    /** Longer than the default {@code RaftBackendGoneSeconds}, and than the time after which a member is reported. */
+    /** Exceeds both the default {@code RaftBackendGoneSeconds} and the delay before a lost member is reported. */
     private static final Duration LONG_FAULT_DURATION = Duration.ofSeconds(35);
 
     record Injection(NodeFault fault, int role) {
@@ -42,7 +43,7 @@ record NodeRoundPlan(int size, List<Injection> faults, Duration length, boolean 
         faults = List.copyOf(faults);
     }
 
-    /** Depends only on the seed and the round's number, which counts from 1. */
+    /** Generates a random plan that depends only on the seed and the round's number, which starts at 1. */
     static NodeRoundPlan generate(long seed, int number) {
         SplittableRandom random = new SplittableRandom(new SplittableRandom(seed).nextLong() + number);
         int size = (number - 1) % ROUNDS_PER_BLOCK < THREE_NODE_ROUNDS_PER_BLOCK ? 3 : 5;
@@ -84,7 +85,7 @@ record NodeRoundPlan(int size, List<Injection> faults, Duration length, boolean 
         NodeRoundPlan plan = new NodeRoundPlan(size, faults, length, killsLeader);
         if (faults.stream().anyMatch(fault -> fault.role() >= plan.size()) || !plan.isSurvivable()) {
             throw new IllegalArgumentException(
-                    script + " names a missing node or an excluded combination; see docs/internals/node-soak.md");
+                    script + " names an unknown node or an unsupported mix of faults; see docs/internals/node-soak.md");
         }
         return plan;
     }
@@ -95,7 +96,7 @@ record NodeRoundPlan(int size, List<Injection> faults, Duration length, boolean 
                 .map(fault -> new Injection(fault, Integer.parseInt(word.substring(word.length() - 1))))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(
-                        word + " is not FAULT@ROLE; the faults are " + List.of(NodeFault.values())));
+                        word + " does not have the form FAULT@ROLE; valid faults are " + List.of(NodeFault.values())));
     }
 
     int minority() {
@@ -107,8 +108,8 @@ record NodeRoundPlan(int size, List<Injection> faults, Duration length, boolean 
     }
 
     /**
-     * Whether Raft can promise to lose nothing. A rolled-back node votes unaware of its lost entries, so a majority
-     * must stay connected and up to date in such a round.
+     * Whether Raft guarantees that this plan loses no data. A node restored from an old disk snapshot votes without
+     * knowing that it lost entries, so in such a round a majority must stay connected and up to date.
      */
     private boolean isSurvivable() {
         List<Integer> stopped = roles(Scope.PROCESS, Scope.STORE);
@@ -132,7 +133,7 @@ record NodeRoundPlan(int size, List<Injection> faults, Duration length, boolean 
                 .toList();
     }
 
-    /** Untouched nodes come first, so that the failover depends on the nodes that had faults. */
+    /** Nodes without faults come first, so that the failover depends on the nodes that had faults. */
     List<Integer> rolesInKillingOrder() {
         Set<Integer> disturbed = disturbedRoles();
         List<Integer> targets = roles(Scope.values());

@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Random faults of the nodes, each followed by a failover that needs those nodes. {@link NodeRoundPlan} generates a round, and
- * {@link NodeSoakRound} runs and checks it.
+ * A soak test that injects random faults into the nodes, then checks that the recovered nodes can perform a failover.
+ * {@link NodeRoundPlan} generates a round, and {@link NodeSoakRound} runs and checks it.
  */
 public final class NodeSoak {
 
@@ -23,12 +23,12 @@ public final class NodeSoak {
     private NodeSoak() {}
 
     /**
-     * The rounds to run, and how.
+     * The options of a soak test run.
      *
-     * @param first the number of the first round, from 1
+     * @param first the number of the first round; numbers start at 1
      * @param limit the timeout for becoming healthy after the faults, and for the failover
      * @param keepsGoing whether to continue with new nodes and servers after a failed round
-     * @param scripts rounds to run in turn instead of random ones
+     * @param scripts scripts of rounds to run in rotation; if empty, the rounds are random
      */
     public record SoakOptions(
             long seed, int first, int count, Duration limit, boolean keepsGoing, List<String> scripts) {
@@ -45,9 +45,9 @@ public final class NodeSoak {
     /**
      * A round that passed.
      *
-     * @param healing from the end of the faults, or the restart of an exited node, until every node was healthy
-     * @param failover from the kill of the primary until a replica acknowledged a row
-     * @param exits the reasons of the nodes that exited
+     * @param healing the time until every node was healthy, from the end of the faults or the last node restart
+     * @param failover the time from killing the primary until a replica accepted a write
+     * @param exits the error message of each node that exited
      */
     public record Round(
             int number, String script, Duration healing, Duration failover, Duration length, List<String> exits) {}
@@ -55,13 +55,13 @@ public final class NodeSoak {
     /**
      * Runs all rounds.
      *
-     * @param onFailed receives the report of each failed round if the soak keeps going
+     * @param onFailed receives the report of each failed round if the test continues after failures
      * @throws AssertionError unless every round passed
      */
     public static void run(Sandbox sandbox, SoakOptions options, Consumer<Round> onPassed, Consumer<String> onFailed) {
         List<NodeRoundPlan> plans = options.plans();
         NodeSoakCluster.whyUnavailable().ifPresent(reason -> {
-            throw new AssertionError("The node soak cannot run: " + reason);
+            throw new AssertionError("The node soak test cannot run: " + reason);
         });
         List<Integer> failures = new ArrayList<>();
         int next = 0;

@@ -22,8 +22,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The nodes of the node soak, each with its own network namespace, wall clock and disk, and the servers that they monitor.
- * It applies and undoes faults; {@link NodeSoakRound} checks the results. Not thread-safe.
+ * The nodes of the node soak test and the servers that they monitor. Each node has its own network namespace, wall
+ * clock and disk. This class injects and ends faults; {@link NodeSoakRound} checks the results. Not thread-safe.
  */
 final class NodeSoakCluster implements AutoCloseable {
 
@@ -46,7 +46,7 @@ final class NodeSoakCluster implements AutoCloseable {
     private final NodeGroup group;
     private final KeyWriters keyWriters;
 
-    /** Returns while the nodes are starting. */
+    /** Starts the servers and the nodes, without waiting for the nodes to become healthy. */
     NodeSoakCluster(Sandbox sandbox, int size) {
         try {
             folder = temporaryFolder();
@@ -69,7 +69,7 @@ final class NodeSoakCluster implements AutoCloseable {
         }
     }
 
-    /** Why the soak cannot run on this machine; empty if it can. */
+    /** Why the soak test cannot run on this machine; empty if it can. */
     static Optional<String> whyUnavailable() {
         return NamespaceNetwork.whyFirewallUnavailable()
                 .or(SmallDisk::whyFreezingUnavailable)
@@ -80,7 +80,7 @@ final class NodeSoakCluster implements AutoCloseable {
         try {
             return Files.createTempDirectory("quorate-node-soak");
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot create the soak's folder: " + e.getMessage(), e);
+            throw new UncheckedIOException("cannot create the soak test's folder: " + e.getMessage(), e);
         }
     }
 
@@ -184,7 +184,7 @@ final class NodeSoakCluster implements AutoCloseable {
                 .orElseThrow(() -> new AssertionError(node + " " + node.describeState() + " and printed no reason"));
     }
 
-    /** Fails if the node has already exited without printing a reason. */
+    /** Kills and restarts the node. Fails if the node has already exited without printing a reason. */
     private void restart(int number, Runnable whileStopped) {
         ClusterNode node = group.node(number);
         if (!node.isRunning()) {
@@ -225,7 +225,7 @@ final class NodeSoakCluster implements AutoCloseable {
         }
     }
 
-    /** The step lasts until {@link #resetClocks}. */
+    /** Shifts the node's wall clock. The shift lasts until {@link #resetClocks}. */
     void stepClock(int node, Duration step) {
         clocks.get(node).set(clockOffset(node).plus(step));
     }
@@ -277,7 +277,7 @@ final class NodeSoakCluster implements AutoCloseable {
         Commands.run("cp", "-aT", from.toString(), to.toString());
     }
 
-    /** Addresses and clocks stay as they are. */
+    /** Ends the network, disk and pause faults. Changed addresses and clock offsets remain in effect. */
     void endFaults() {
         keyWriters.setPadding(0);
         nodesToReset.clear();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** A few fixed rounds of the node soak; {@code bin/bench node-soak} runs more, with a stricter limit. */
+/** A few fixed rounds of the node soak test; {@code bin/bench node-soak} runs more, with a shorter timeout. */
 class NodeSoakIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(2);

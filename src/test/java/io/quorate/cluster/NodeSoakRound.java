@@ -22,10 +22,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** Runs and checks one round of the node soak, and leaves the nodes and servers ready for the next one. */
+/** Runs and checks one round of the node soak test, and leaves the nodes and servers ready for the next. */
 final class NodeSoakRound {
 
-    /** For steps whose duration the soak does not check. */
+    /** The timeout for setup steps, whose duration is not under test. */
     private static final Duration SETUP_TIMEOUT = Duration.ofMinutes(2);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
@@ -106,7 +106,7 @@ final class NodeSoakRound {
         }
         resets += continueFaults(plan.length().dividedBy(plan.faults().size() > 1 ? 2 : 1));
         cluster.endFaults();
-        addToTimeline("the faults ended" + (resets == 0 ? "" : ", after " + resets + " resets"));
+        addToTimeline("the faults ended" + (resets == 0 ? "" : ", after " + resets + " connection resets"));
     }
 
     private void takeSnapshot(ClusterNode node) {
@@ -119,7 +119,7 @@ final class NodeSoakRound {
                 () -> cluster.keyWriters().acknowledgedCount() >= targetCount);
     }
 
-    /** Returns the number of connections that were reset. */
+    /** Keeps the faults active for the given time. Returns the number of connections that were reset. */
     private long continueFaults(Duration length) {
         long resets = 0;
         long end = System.nanoTime() + length.toNanos();
@@ -131,8 +131,8 @@ final class NodeSoakRound {
     }
 
     /**
-     * Waits until every node is healthy and has acknowledged a write. A node that exited with a reason is restarted once,
-     * and the limit then begins again. Returns the time since the call or the last restart.
+     * Waits until every node is healthy and has acknowledged a write. A node that exited with an error message is
+     * restarted once, which also restarts the timeout. Returns the time since the call or the last restart.
      */
     private Duration awaitHealthy(Duration timeout) {
         Set<ClusterNode> restarted = new HashSet<>();
@@ -144,7 +144,7 @@ final class NodeSoakRound {
                     addToTimeline(exit);
                     exits.add(exit);
                     assertThat(restarted.add(node))
-                            .as("first exit of %s since the faults ended", node)
+                            .as("%s has exited only once since the faults ended", node)
                             .isTrue();
                     cluster.start(node);
                     start = System.nanoTime();
@@ -166,7 +166,7 @@ final class NodeSoakRound {
     private Optional<String> firstProblem(long start) {
         return group.nodes().stream()
                 .filter(node -> !cluster.keyWriters().hasAcknowledgedWriteSince(node, start))
-                .map(node -> node + " acknowledges no write")
+                .map(node -> node + " has not acknowledged a write")
                 .findFirst()
                 .or(() -> group.nodes().stream()
                         .flatMap(node ->
@@ -178,7 +178,7 @@ final class NodeSoakRound {
         long now = System.nanoTime();
         assertNoKeyLost();
         assertThat(recoveriesAfter(lastRecoveryId))
-                .as("recoveries of healthy servers")
+                .as("recoveries that ran although all servers were healthy")
                 .isEmpty();
         servers.assertOnePrimary();
         await("the primary still commits", limit, () -> servers.isPrimaryServing(now));
@@ -284,7 +284,7 @@ final class NodeSoakRound {
     }
 
     private static void await(String description, Duration timeout, BooleanSupplier condition) {
-        awaitNoProblem(description, timeout, () -> condition.getAsBoolean() ? Optional.empty() : Optional.of("no"));
+        awaitNoProblem(description, timeout, () -> condition.getAsBoolean() ? Optional.empty() : Optional.of("false"));
     }
 
     private static void awaitNoProblem(String description, Duration timeout, Supplier<Optional<String>> check) {

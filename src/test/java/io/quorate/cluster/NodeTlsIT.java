@@ -136,7 +136,7 @@ class NodeTlsIT {
         GROUP.awaitHealthy(members());
     }
 
-    /** The client receives the node's certificate before the node rejects it for having none. */
+    /** The test client can read the node's certificate before the node rejects the client for presenting none. */
     @Test
     void aRenewedCertificateIsPresentedWithoutARestart() throws IOException, InterruptedException {
         ClusterNode node = GROUP.node(0);

@@ -10,14 +10,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 
-/** Checks a failover on the MySQL servers themselves. */
+/** Verifies a failover by querying the MySQL servers directly, for tests of a packaged Quorate. */
 final class PackagedFailover {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private PackagedFailover() {}
 
-    /** Returns the only writable server, once all survivors have a write from before and from after the failover. */
+    /** Returns the new primary, once every surviving server has the writes made before and after the failover. */
     static SandboxServer killPrimaryAndAwaitFailover(SandboxTopology servers, Supplier<String> log) {
         servers.primary().execute("CREATE DATABASE packaged_before");
         servers.awaitCaughtUp(TIMEOUT);
@@ -37,7 +37,7 @@ final class PackagedFailover {
         return primary;
     }
 
-    /** Polls slowly, because conditions start processes. A timeout reports the log. */
+    /** Polls slowly, because evaluating a condition may start a process. The failure message includes the log. */
     static void await(Supplier<String> log, BooleanSupplier condition) {
         Awaitility.await()
                 .atMost(TIMEOUT)

@@ -16,9 +16,9 @@ import javax.net.SocketFactory;
 import javax.net.ssl.SSLSocket;
 
 /**
- * A minimal HTTP client with one persistent connection, which it reopens after a failure. It is cheap, because it
- * shares the machine with the nodes under test. It distinguishes a request that was certainly not sent from one whose
- * outcome is unknown. Not thread-safe.
+ * A minimal HTTP client with one persistent connection, which it reopens after a failure. It is lightweight, because
+ * it shares the machine with the nodes under test. It distinguishes a request that was certainly not sent from one
+ * whose outcome is unknown. Not thread-safe.
  */
 public final class PlainHttp implements AutoCloseable {
 

@@ -9,7 +9,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A disposable copy-on-write view of this machine, without the checkout, Maven or javac. It shares the network. */
+/**
+ * A disposable copy-on-write view of the root file system, without the sources, Maven or javac. Processes inside it
+ * use the machine's network.
+ */
 final class PrivateRoot implements AutoCloseable {
 
     private final Path base;
@@ -37,7 +40,10 @@ final class PrivateRoot implements AutoCloseable {
         }
     }
 
-    /** A command line that runs inside the private root with an empty environment. It may begin with variable assignments. */
+    /**
+     * Builds a command line that runs inside the private root with an empty environment. The arguments may begin with
+     * variable assignments.
+     */
     List<String> command(String user, String... arguments) {
         List<String> command = new ArrayList<>(List.of(
                 "nsenter",
@@ -75,7 +81,7 @@ final class PrivateRoot implements AutoCloseable {
                 """);
     }
 
-    /** Makes a temporary directory of the test visible inside at the same path, and gives it to the user. */
+    /** Mounts a temporary directory of the test at the same path in the private root, and makes the user its owner. */
     void share(Path directory, String user) {
         Commands.run(
                 "nsenter",

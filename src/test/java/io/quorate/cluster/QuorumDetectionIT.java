@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Votes, shared probing and Akka Cluster status on real nodes, started from the multi-data-center sample. */
+/** Tests failure votes, shared probing and Akka Cluster status with the multi-data-center sample configuration. */
 class QuorumDetectionIT {
 
     private static final NodeOptions OPTIONS = NodeOptions.fromClasspath()
@@ -40,12 +40,13 @@ class QuorumDetectionIT {
                 "Akka Cluster has formed",
                 () -> cluster.get(0, "nodes").findValuesAsText("membership").equals(List.of("up", "up", "up")));
         assertThat(cluster.get(0, "nodes").findValuesAsText("dataCenter")).isEqualTo(MonitoredCluster.DATA_CENTERS);
-        // West owns all three servers, and its first fallback is the primary's second owner.
+        // The node in "west" probes all three servers. A primary is probed by two nodes, so the node in the first
+        // fallback data center probes it too.
         awaitProbedServerCounts(cluster, "0", "1", "3");
         String replica = "instances/" + cluster.servers().replicas().get(0).key();
         for (int node : List.of(0, 1)) {
             cluster.await(
-                    "node " + node + " shows the owner's probe",
+                    "node " + node + " reports that n2 probes the replica",
                     () -> cluster.get(node, replica)
                             .at("/reach/probedBy")
                             .asText()
@@ -53,7 +54,7 @@ class QuorumDetectionIT {
         }
     }
 
-    /** The replicas lose the primary too, so the votes are the only obstacle. */
+    /** The replicas also lose their connection to the primary, so only the followers' votes prevent the failover. */
     private static void assertFollowersOutvoteTheLeader(MonitoredCluster cluster) {
         SandboxServer primary = cluster.servers().primary();
         primary.link().orElseThrow().stallAllBut(MonitoredCluster.FOLLOWER_ACCOUNT);
@@ -69,10 +70,10 @@ class QuorumDetectionIT {
                         .findValuesAsText("state")
                         .equals(List.of("failed", "reached", "reached")));
         cluster.await(
-                "the refutation is counted",
+                "the leader counts the failure as refuted by the votes",
                 () -> cluster.get(0, "votes").path("refuted").asInt() > 0);
         cluster.await(
-                "the refutation is exported",
+                "the refuted failure appears in the metrics",
                 () -> cluster.group()
                         .node(0)
                         .get("/metrics")

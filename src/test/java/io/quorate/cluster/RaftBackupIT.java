@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Backups and dumps with three node processes. */
+/** Tests backups and database dumps with three node processes. */
 @Tag("long")
 class RaftBackupIT {
 
@@ -35,7 +35,7 @@ class RaftBackupIT {
                 .start()) {
             KeyClient keyClient = new KeyClient(group);
             keyClient.write(group.leader(), "k", "old");
-            // Larger than the HTTP server's default limit for a request body.
+            // Makes the backup larger than the HTTP server's default limit for a request body.
             Random random = new Random(1);
             byte[] randomBytes = new byte[360_000];
             for (int i = 0; i < 26; i++) {

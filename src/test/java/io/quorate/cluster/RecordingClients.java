@@ -140,7 +140,7 @@ final class RecordingClients implements AutoCloseable {
         System.out.println(name + ": " + history.size() + " operations, " + acknowledged + " changes acknowledged, "
                 + history.stream()
                         .filter(operation -> operation.result() == Result.UNKNOWN)
-                        .count() + " unknown, longest wait "
+                        .count() + " with an unknown outcome, longest gap between writes "
                 + longestWait() / 1_000_000 + " ms");
     }
 

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node process that must not run exits before it creates or changes a store. */
+/** Tests that a node that refuses to start exits before it creates or changes a store. */
 class RefusedStartIT {
 
     @Test

@@ -30,7 +30,7 @@ class ReplacedRuntimeIT {
     void hooksStillRunAfterTheJavaRuntimeIsReplaced() throws IOException {
         runAfterRuntimeUpgrade(List.of(), (group, servers) -> {
             servers.primary().kill();
-            await(group, "the hooks of the failover ran", () -> Files.exists(folder.resolve("failed-over")));
+            await(group, "the failover hooks have run", () -> Files.exists(folder.resolve("failed-over")));
             assertThat(problemCodes(group.node(0))).doesNotContain("hooks_cannot_start");
         });
     }
@@ -101,7 +101,8 @@ class ReplacedRuntimeIT {
 
     /**
      * The JDK starts processes through this helper, which refuses a JVM of another version. This method changes the
-     * helper's version. A helper without a version check is deleted instead, as by an upgrade into a new directory.
+     * helper's version. If the helper has no version check, the method deletes it instead, which simulates an
+     * upgrade that installs the JDK in a new directory.
      */
     private static void upgrade(Path helper) throws IOException {
         String version = Runtime.version().toString();

@@ -124,8 +124,8 @@ class ReplacementIT {
         clone.wipe();
         Folders.copy(raftFolder(original), raftFolder(clone));
         Stream.of(original, clone).forEach(ClusterNode::start);
-        // The old configuration also lists the clone as a voter, with its old incarnation, so wait for a newer
-        // configuration.
+        // Wait for a newer Raft configuration, because the old one still lists the clone's previous incarnation
+        // as a voter.
         awaitMembers(members, configurationIndex);
         assertThat(clone.logOutput()).contains("the journal belongs to node " + original.raftAddress());
         KEY_CLIENT.write(clone, "cloned", "4");

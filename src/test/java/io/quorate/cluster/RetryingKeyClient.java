@@ -95,7 +95,7 @@ final class RetryingKeyClient implements AutoCloseable {
                 .orElse("?ifAbsent=true");
     }
 
-    /** Empty if the response leaves the outcome open. */
+    /** The completed operation; empty if the response does not show whether the operation took effect. */
     private Optional<Operation> definiteOutcome(Task task, long callNanos, Response response) throws IOException {
         if (response.status() == OK) {
             Optional<String> read = task.kind == Kind.READ ? valueIn(response.body(), task.key) : Optional.empty();
@@ -108,7 +108,7 @@ final class RetryingKeyClient implements AutoCloseable {
             return Optional.of(toOperation(task, callNanos, Result.OK, Optional.empty(), false));
         }
         if (response.status() >= 400 && response.status() < 500) {
-            throw new AssertionError("a node refuses " + task + ": " + response);
+            throw new AssertionError("a node refused " + task + ": " + response);
         }
         return Optional.empty();
     }

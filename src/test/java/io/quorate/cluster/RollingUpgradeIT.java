@@ -21,12 +21,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** Upgrades from the build of a release that {@code quorate.previous} names. */
+/** Tests upgrades from an earlier release, whose build directory is in the system property {@code quorate.previous}. */
 @Tag("long")
 @EnabledIfSystemProperty(named = "quorate.previous", matches = ".+", disabledReason = "run bin/test-upgrade")
 class RollingUpgradeIT {
 
-    /** In each node's working directory; selects the build. */
+    /** A file in each node's working directory whose class path selects the build that the node runs. */
     private static final String JVM_ARGUMENTS_FILE = "jvm.args";
 
     private static NodeOptions options() {
@@ -96,13 +96,13 @@ class RollingUpgradeIT {
                 restart(group, checkedWorkload, 0, RollingUpgradeIT::startCurrent);
                 restart(group, checkedWorkload, 1, RollingUpgradeIT::startCurrent);
                 restart(group, checkedWorkload, 2, RollingUpgradeIT::startPrevious);
-                // Each version takes a turn as the leader of the other version's nodes.
+                // Each version leads once while nodes of the other version follow.
                 transferLeadership(group, checkedWorkload, 2);
                 transferLeadership(group, checkedWorkload, 0);
                 assertThat(usesFormat2(writes)).isEqualTo(!isFromFirstRelease());
 
                 restart(group, checkedWorkload, 2, RollingUpgradeIT::startCurrent);
-                group.await("format 2 is active", () -> usesFormat2(writes));
+                group.await("log format 2 is active", () -> usesFormat2(writes));
                 checkedWorkload.awaitProgress();
                 checkedWorkload.verify();
             }
@@ -113,7 +113,7 @@ class RollingUpgradeIT {
             startPrevious(group.node(2));
             if (isFromFirstRelease()) {
                 assertThat(group.node(2).awaitExit())
-                        .as("the first release refuses format 2")
+                        .as("the first release refuses log format 2")
                         .isEqualTo(1);
             } else {
                 group.awaitHealthy();
@@ -193,7 +193,7 @@ class RollingUpgradeIT {
         checkedWorkload.awaitProgress();
     }
 
-    /** Only format 2 detects a reused request ID. */
+    /** Only log format 2 detects a reused request ID. */
     private static boolean usesFormat2(LargeWrites writes) {
         String id = UUID.randomUUID().toString();
         ClusterNode node = writes.group().node(0);

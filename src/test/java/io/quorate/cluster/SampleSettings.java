@@ -7,14 +7,14 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** The settings of a sample in {@code conf/}, with JSON values. */
+/** The settings of a sample configuration file in {@code conf/}, with JSON values. */
 final class SampleSettings {
 
     private static final String LISTENER_KEYS = "ListenAddress|AuthenticationMethod|HTTPAuth.*|UseSSL|SSL.*|RaftTLS.*";
 
     private SampleSettings() {}
 
-    /** Leaves out the address, TLS and authentication, for nodes that a test asks over plain HTTP. */
+    /** Omits the listen address, TLS and authentication settings, so that a test can query nodes over plain HTTP. */
     static Map<String, String> withoutListeners(String sample) throws IOException {
         Map<String, String> settings = new LinkedHashMap<>();
         JsonMapper.builder()

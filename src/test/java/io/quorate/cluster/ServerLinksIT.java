@@ -32,8 +32,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * One node whose connections to its MySQL backend, ZooKeeper, etcd and Consul fail. The node's read timeout, the JVM's
- * default DNS cache and the resolver's timeout are longer than the test waits, so it cannot pass by sitting them out.
+ * Tests a node whose connections to its MySQL backend, ZooKeeper, etcd and Consul fail. The node's read timeout, the
+ * JVM's default DNS cache time and the resolver's timeout all exceed the test's timeout, so the test cannot pass
+ * merely because one of them expires.
  */
 class ServerLinksIT {
 
@@ -75,15 +76,15 @@ class ServerLinksIT {
         awaitPublication("lost connections");
 
         host.setServersResolvable(false);
-        // Longer than the DNS cache, so that the next connection needs a lookup.
+        // Wait until the node's DNS cache entry has expired, so that the next connection needs a lookup.
         Thread.sleep(3000);
         host.resetConnections();
-        write("silent DNS");
+        write("a DNS outage");
         assertThat(node.get("/api/health").map(PlainHttp.Response::status)).contains(200);
 
         long startNanos = System.nanoTime();
         node.terminate();
-        printDuration("silent DNS", "exit", startNanos);
+        printDuration("a DNS outage", "exit", startNanos);
         assertThat(backend.queryOne("SELECT holder FROM " + schema + ".journal_lease"))
                 .contains("");
     }
@@ -94,24 +95,24 @@ class ServerLinksIT {
         ClusterNode node = start(false);
 
         host.resetConnections();
-        awaitPublication("resets");
+        awaitPublication("connection resets");
 
         host.dropServerTraffic();
         // TCP retransmits after about 13 and 26 s.
         Thread.sleep(14_000);
         assertThat(node.get("/api/health").map(PlainHttp.Response::status)).contains(500);
         host.heal();
-        awaitPublication("a black hole");
+        awaitPublication("dropped packets");
 
         backend.pause();
         Thread.sleep(14_000);
         backend.resume();
-        awaitPublication("a pause");
+        awaitPublication("a pause of the backend");
 
         host.dropServerTraffic();
         long startNanos = System.nanoTime();
         node.terminate();
-        printDuration("a black hole", "exit", startNanos);
+        printDuration("dropped packets", "exit", startNanos);
     }
 
     @Test
@@ -120,7 +121,7 @@ class ServerLinksIT {
         ClusterNode node = start(true);
 
         host.resetConnections();
-        awaitPublication("resets");
+        awaitPublication("connection resets");
 
         host.dropOpenConnections();
         awaitPublication("lost connections");
@@ -131,7 +132,7 @@ class ServerLinksIT {
         node.terminate();
         host.unlistOwnName();
         node.start();
-        write("a restart without DNS for its own name");
+        write("a restart while the node's own host name does not resolve");
     }
 
     private ClusterNode start(boolean isRaft) throws Exception {
@@ -189,12 +190,12 @@ class ServerLinksIT {
         return resource;
     }
 
-    /** Returns the value, once the node has committed it to its backend. */
+    /** Writes a new value after the given fault, and returns the value once the node has committed it. */
     private String write(String fault) {
         long startNanos = System.nanoTime();
         String value = "db" + ++writeCount + ":3306";
         ClusterNode node = group.node(0);
-        group.await("a write after " + fault, TIMEOUT, () -> {
+        group.await("a write succeeds after " + fault, TIMEOUT, () -> {
             assertThat(node.isRunning()).as(node::logOutput).isTrue();
             return node.request("POST", "/hraftd/key", "", "{\"" + PRIMARY_KV_KEY + "\":\"" + value + "\"}")
                     .filter(PlainHttp.Response::isOk)

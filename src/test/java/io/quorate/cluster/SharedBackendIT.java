@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Node processes on one MySQL backend, configured as for orchestrator. */
+/** Node processes on one MySQL backend, configured like orchestrator's shared-backend setup. */
 class SharedBackendIT {
 
     @TempDir
@@ -73,7 +73,7 @@ class SharedBackendIT {
                         () -> read(newLeader, "audit-recovery").findValues("IsSuccessful").stream()
                                 .anyMatch(JsonNode::asBoolean));
                 assertThat(replica.queryOne("SELECT @@read_only")).contains("0");
-                // As with Raft, the interrupted record is closed and a new one finishes the work.
+                // As with Raft, the interrupted recovery is recorded as failed, and a new recovery finishes the work.
                 assertThat(read(newLeader, "audit-recovery").findValuesAsText("IsSuccessful"))
                         .containsExactly("true", "false");
                 leaderPoller.assertNeverTwoLeaders();

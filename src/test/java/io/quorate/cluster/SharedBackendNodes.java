@@ -42,7 +42,7 @@ public final class SharedBackendNodes {
                         .with("innodb-flush-log-at-trx-commit=1", "sync-binlog=1", "innodb-flush-method=fsync"));
     }
 
-    /** Starts the nodes that do not run, and waits until all reach the leader. */
+    /** Starts any stopped nodes, and waits until all nodes can reach the leader. */
     public static void start(NodeGroup group) {
         group.nodes().stream().filter(node -> !node.isRunning()).forEach(ClusterNode::start);
         group.await(

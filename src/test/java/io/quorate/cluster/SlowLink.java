@@ -36,13 +36,13 @@ final class SlowLink implements AutoCloseable {
     }
 
     /** @param delay the delay in each direction */
-    SlowLink(String from, String to, int port, Duration delay) {
-        this.target = new InetSocketAddress(to, port);
+    SlowLink(String listenHost, String targetHost, int port, Duration delay) {
+        this.target = new InetSocketAddress(targetHost, port);
         this.delayNanos = delay.toNanos();
         try {
-            this.listener = new ServerSocket(port, 64, InetAddress.getByName(from));
+            this.listener = new ServerSocket(port, 64, InetAddress.getByName(listenHost));
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot listen at " + from + ":" + port + ": " + e.getMessage(), e);
+            throw new UncheckedIOException("cannot listen on " + listenHost + ":" + port + ": " + e.getMessage(), e);
         }
         start("accept", this::accept);
     }

@@ -70,7 +70,7 @@ final class SmallDisk implements AutoCloseable {
                 disk.close();
                 throw e;
             } finally {
-                // The loop device keeps the file until the unmount.
+                // The image can be deleted now, because the loop device keeps it open until the unmount.
                 Files.delete(image);
             }
         } catch (IOException e) {

@@ -111,7 +111,10 @@ class StoreLimitsIT {
         }
     }
 
-    /** In UTF-16 the name passes the JSON parser's limit, which then counts characters. */
+    /**
+     * Sends the body in UTF-16, where the JSON parser's length limit counts characters instead of bytes. The name
+     * therefore gets past the parser.
+     */
     private static void assertRefusesOverlongPolicyName(NodeGroup group) throws Exception {
         String path = "/api/v2/clusters/shop/policy";
         group.await(
@@ -208,7 +211,7 @@ class StoreLimitsIT {
     private static void assertFailsOver(NodeGroup group, SandboxTopology servers) {
         SandboxServer replica = servers.replicas().get(0);
         group.await(
-                "every node sees the replica below the primary",
+                "every node sees a writable primary and a running replica",
                 () -> group.nodes().stream()
                         .allMatch(node -> node.get("/api/v2/fleet")
                                 .filter(response -> response.body().contains("\"isReplicating\":true")

@@ -18,7 +18,10 @@ import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The tarball, run read-only by a user without a home directory, and the client library against those nodes. */
+/**
+ * Runs nodes from a read-only installation of the tarball, as a user without a home directory. Also tests the packaged
+ * client library against those nodes.
+ */
 class TarballIT {
 
     private static final String HOME = "/opt/with space/quorate";

@@ -153,7 +153,7 @@ class LowWakeupPoolTest {
         synchronized (twoThreadPool) {
             submitter.start();
             await(submitter, Thread.State.BLOCKED);
-            answer.complete("there is no room for a third thread any more");
+            answer.complete("unblocks the task, so a third thread is no longer allowed");
             await(first);
             await(Objects.requireNonNull(waiter.get()), Thread.State.WAITING);
             twoThreadPool.execute(second::countDown);

@@ -15,7 +15,7 @@ class PeriodicTaskTest {
         ActorTestKit kit = ActorTestKit.create();
         try {
             CountDownLatch rounds = new CountDownLatch(3);
-            PeriodicTask.schedule(Duration.ofMillis(10), kit.system(), "told to fail", () -> {
+            PeriodicTask.schedule(Duration.ofMillis(10), kit.system(), "failing task", () -> {
                 rounds.countDown();
                 throw new IllegalStateException("injected failure");
             });

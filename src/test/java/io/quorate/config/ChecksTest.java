@@ -18,7 +18,7 @@ class ChecksTest {
         files = new ConfigFiles(directory);
     }
 
-    /** Each row has the key that the error must name, then the file. Backticks stand for double quotes. */
+    /** Each row has the key that the error must name, then the file's content. Backticks stand for double quotes. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             SQLite3DataFile                            | {`BackendDB`: `sqlite`}

@@ -83,7 +83,7 @@ class CredentialsFileTest {
     @Test
     void ambiguousValuesMustBeQuoted() {
         assertThat(error("[client]\npassword=a#b"))
-                .contains("line 2: a password with one of # ; \" \\ in it must be in");
+                .contains("line 2: a password that contains #, ;, \" or \\ must be in");
         assertThat(error("[client]\npassword=a\\b")).contains("double quotes");
         assertThat(error("[client]\npassword=\"ab")).contains("closing quote of password is missing");
         assertThat(error("[client]\npassword")).contains("has no value");

@@ -45,7 +45,7 @@ class LiveConfigurationTest {
         assertThat(changeCount).isZero();
     }
 
-    /** A part can fail to build, for example a webhook whose CA file is missing. A reload is all or nothing. */
+    /** Deriving a value can fail, for example if a webhook's CA file is missing. A reload is all or nothing. */
     @Test
     void partThatFailsToBuildRejectsTheWholeReload() {
         Supplier<String> user = live.part(c -> c.get(TopologyKeys.MYSQL_TOPOLOGY_USER));
@@ -66,7 +66,7 @@ class LiveConfigurationTest {
         assertThat(live.current().get(TopologyKeys.MYSQL_TOPOLOGY_USER)).isEqualTo("a");
     }
 
-    /** A file that the configuration names may have changed. */
+    /** A file that the configuration refers to, such as a certificate, may have changed. */
     @Test
     void reloadRebuildsPartsEvenIfTheConfigurationIsUnchanged() {
         Supplier<Object> part = live.part(c -> new Object());

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the mapping from configuration keys to component settings, where it is more than a copy. */
+/** Tests the component settings that are computed from configuration keys rather than copied from them. */
 class MappingTest {
 
     @TempDir

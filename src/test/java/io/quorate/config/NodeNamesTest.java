@@ -51,7 +51,7 @@ class NodeNamesTest {
         });
     }
 
-    /** @param extraKeys further keys, with backticks for quotes */
+    /** @param extraKeys additional JSON entries, with backticks in place of double quotes */
     private Configuration load(String bind, String nodes, String extraKeys) throws IOException {
         Path file = Files.writeString(
                 folder.resolve("a.json"),

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Files that orchestrator accepts. */
+/** Tests how Quorate loads configuration files that were written for orchestrator. */
 class OrchestratorFilesTest {
 
     private static final String CONFIG_WITH_CREDENTIALS_FILE = "{\"MySQLTopologyCredentialsConfigFile\": \"my.cnf\"}";

@@ -11,6 +11,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests overlays: extra configuration files that a reload request applies on top of the regular files. */
 class OverlaysTest {
 
     private final Path directory;

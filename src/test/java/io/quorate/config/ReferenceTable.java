@@ -17,10 +17,10 @@ public final class ReferenceTable {
 
     /** Returns the page's Markdown from the first area heading to the end. */
     public static String markdown() {
-        return Catalogue.areas().stream().map(ReferenceTable::area).collect(Collectors.joining("\n"));
+        return Catalogue.areas().stream().map(ReferenceTable::areaTable).collect(Collectors.joining("\n"));
     }
 
-    private static String area(Area area) {
+    private static String areaTable(Area area) {
         return "### " + area.title() + "\n\n"
                 + "| Key | Type | Default | Supported | Change | Origin | Description |\n"
                 + "| --- | --- | --- | --- | --- | --- | --- |\n"

@@ -22,7 +22,7 @@ class SecurityChecksTest {
         files = new ConfigFiles(directory).write("base.json", "{\"ListenAddress\": \"127.0.0.1:3000\"}");
     }
 
-    /** Each warning begins with the key to change. */
+    /** The first column is the key that the warning must name; it is empty if no warning is expected. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             ''                   | "ListenAddress": "[::1]:3000"

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The configuration files that users start from are safe without an edit. */
+/** The configuration files that users start from must be secure as shipped. */
 class ShippedFilesTest {
 
     private static final Path DEBIAN_CONFIG = Path.of("packaging/debian/quorate.conf.json");
@@ -24,7 +24,7 @@ class ShippedFilesTest {
             "QUORATE_AUTH_PASSWORD", "c",
             "EVENTS_TOKEN", "d");
 
-    /** The full sample lists the defaults, and is not meant to be run. */
+    /** Excludes the full sample, which only lists the defaults and is not meant to be run. */
     static List<Path> files() throws IOException {
         try (Stream<Path> samples = Files.list(Path.of("conf"))) {
             return Stream.concat(samples, Stream.of(DEBIAN_CONFIG))

@@ -69,7 +69,7 @@ class SubstitutionTest {
                         .get(TopologyKeys.MYSQL_TOPOLOGY_PASSWORD)
                         .isEmpty())
                 .isTrue();
-        assertThat(files.warnings(text)).singleElement().asString().contains("NOPE is not set, so this is empty");
+        assertThat(files.warnings(text)).singleElement().asString().contains("NOPE is not set, so an empty string is used");
         assertThat(files.errors("{\"MySQLTopologyPassword\": \"${env:NOPE}\"}")).hasSize(1);
     }
 

@@ -22,7 +22,7 @@ class SyntaxErrorTest {
     void showsThePositionAndAHint() {
         assertThat(error("{\n  \"ListenAddress\": \":3000\"\n  \"Debug\": true\n}"))
                 .isEqualTo("""
-                        a.json:3: error: not valid JSON at column 3: a comma is missing before this, or there is an extra quote
+                        a.json:3: error: not valid JSON at column 3: a comma is missing here, or there is an extra quote
                               "Debug": true
                               ^""");
     }
@@ -33,7 +33,7 @@ class SyntaxErrorTest {
         assertThat(error("{\"WebMessage\": \"a\nb\"}")).contains("closing quote is missing");
         assertThat(error("{\"DataCenterPattern\": \"(a)\\.b\"}".replace("\\\\", "\\")))
                 .contains("backslash");
-        assertThat(error("{Debug: true}")).contains("key is written in double quotes");
+        assertThat(error("{Debug: true}")).contains("key must be in double quotes");
         assertThat(error("{\"Debug\" true}")).contains("colon is missing");
         assertThat(error("{\"Debug\": yes}")).contains("true, false, null");
         assertThat(error("{\"Debug\": True}")).contains("true, false, null");

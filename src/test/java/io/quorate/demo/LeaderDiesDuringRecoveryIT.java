@@ -42,9 +42,9 @@ class LeaderDiesDuringRecoveryIT {
         theNextLeaderFinishesAnInterruptedRecovery("reset replication");
     }
 
-    @ParameterizedTest(name = "after a step that says \"{0}\"")
+    @ParameterizedTest(name = "after the step whose message contains \"{0}\"")
     @ValueSource(strings = {"started on", "stop the I/O thread", "replicate from"})
-    @Tag("long") // Twin: sim.cases.LeaderDiesDuringRecoveryTest
+    @Tag("long") // Also covered in the simulation by sim.cases.LeaderDiesDuringRecoveryTest
     void theNextLeaderFinishesAnInterruptedRecovery(String step) throws IOException, InterruptedException {
         ServerDistribution distribution = ServerDistribution.preferred().get(0);
         try (SandboxTopology servers = TestServers.sandbox(distribution)

@@ -142,7 +142,7 @@ class HookOptionsTest {
         assertThat(result).isInstanceOf(HookResult.Passed.class);
         assertThat(Files.readAllLines(count)).hasSize(3);
         assertThat(events).filteredOn(line -> line.contains("; attempt ")).hasSize(2);
-        assertThat(events).anyMatch(line -> line.endsWith("; attempt 2 of 5, the next in 0.0 s"));
+        assertThat(events).anyMatch(line -> line.endsWith("; attempt 2 of 5 failed, retrying in 0.0 s"));
     }
 
     @Test
@@ -167,7 +167,7 @@ class HookOptionsTest {
         assertThat(result.outcomes()).hasSize(2);
         assertThat(result).isInstanceOf(HookResult.Failed.class);
         assertThat(result.veto()).isEmpty();
-        assertThat(events).contains("PreFailoverProcesses: failed at 1");
+        assertThat(events).contains("PreFailoverProcesses: failed at hook 1");
     }
 
     @Test

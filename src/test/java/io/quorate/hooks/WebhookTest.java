@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Webhooks against a real HTTP server on this machine. */
+/** Tests webhooks against a real HTTP server on this machine. */
 class WebhookTest {
 
     private record Request(String body, Map<String, List<String>> headers) {}

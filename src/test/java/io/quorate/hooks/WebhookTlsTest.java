@@ -23,7 +23,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A webhook over HTTPS, as configured in a file. */
+/** Tests an HTTPS webhook that is defined in a configuration file. */
 class WebhookTlsTest {
 
     @Test

@@ -56,7 +56,7 @@ class AcknowledgementsTest {
         node.get("/api/ack-recovery/cluster/db8:3306?comment=seen");
         TestNode.Response secondResponse = node.get("/api/ack-recovery/cluster/db8:3306?comment=seen");
         assertThat(secondResponse.json().path("Message").asText())
-                .isEqualTo("Acknowledged 0 recoveries: none of db8:3306 is left to acknowledge");
+                .isEqualTo("Acknowledged 0 recoveries: db8:3306 has no unacknowledged recoveries");
     }
 
     @ParameterizedTest

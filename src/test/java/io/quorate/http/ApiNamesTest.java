@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Pins the names of API v2. {@code -Dquorate.write=true} adds new names to the list and never removes one. */
+/** Checks that no API v2 name disappears. {@code -Dquorate.write=true} adds new names to the list, removing none. */
 class ApiNamesTest {
 
     private static final Path PINNED_NAMES_FILE = Path.of("src/test/resources/compatibility/api-v2-names.txt");

@@ -112,10 +112,10 @@ class ApiV2OperationsTest {
             quoteCharacter = '`',
             value = {
                 "{\"operation\":\"dance\",\"instance\":\"db2:3306\"}|400|invalid-body|there is no operation 'dance'",
-                "{\"operation\":\"relocate\",\"instance\":\"db2:3306\"}|400|invalid-body|'target' is missing; relocate needs one: below",
-                "{\"operation\":\"move-up\",\"instance\":\"db2:3306\",\"target\":\"db3:3306\"}|400|invalid-body|'target' is given; move-up takes none",
-                "{\"operation\":\"move-up\",\"instance\":\"db2:3306\",\"options\":{\"fast\":\"true\"}}|400|invalid-body|'options' has [fast]; move-up takes []",
-                "{\"operation\":\"move-up\",\"instance\":\"db2:3306\"}|404|unknown-server|move db2:3306 up, beside its source: this node watches no servers (quorate kv)",
+                "{\"operation\":\"relocate\",\"instance\":\"db2:3306\"}|400|invalid-body|'target' is missing; relocate needs a server for the role 'below'",
+                "{\"operation\":\"move-up\",\"instance\":\"db2:3306\",\"target\":\"db3:3306\"}|400|invalid-body|'target' is given, but move-up takes no target",
+                "{\"operation\":\"move-up\",\"instance\":\"db2:3306\",\"options\":{\"fast\":\"true\"}}|400|invalid-body|'options' has unknown entries [fast]; move-up accepts []",
+                "{\"operation\":\"move-up\",\"instance\":\"db2:3306\"}|404|unknown-server|move db2:3306 up one level: this node runs as 'quorate kv' and monitors no servers",
             })
     void reportsWhyAnOperationIsRefused(String body, int status, String code, String detail) {
         TestNode.Response response = post("?dryRun=true", body);

@@ -86,7 +86,7 @@ class ApiV2ReadsTest {
                 "clusters/nothing|404|unknown-cluster|Unable to determine cluster name: no cluster, alias or known server is called 'nothing'",
                 "instances/nobody:3306|404|unknown-instance|no server nobody:3306 is known",
                 "instances/bad.host:3306|422|unresolvable-name|Cannot resolve bad.host: no such host",
-                "instances/db2:3306/errant-logs|404|unknown-server|this node watches no servers (quorate kv)",
+                "instances/db2:3306/errant-logs|404|unknown-server|this node runs as 'quorate kv' and monitors no servers",
                 "instances/db2:3306/compatibility|400|invalid-parameter|'source' is ''; expected host:port",
                 "instances/db1:0|400|invalid-parameter|'instance' is 'db1:0'; expected host:port",
                 "instances/db1:99999|400|invalid-parameter|'instance' is 'db1:99999'; expected host:port",
@@ -95,7 +95,7 @@ class ApiV2ReadsTest {
                 "instances?limit=x|400|invalid-parameter|'limit' is 'x'; expected a whole number",
                 "instances?cursor=%25%25|400|invalid-parameter|'cursor' is '%%'; expected a cursor from a previous page",
                 "instances?cursor=AAAA|400|invalid-parameter|'cursor' is 'AAAA'; expected a cursor from a previous page",
-                "instances?stat=primary|400|invalid-parameter|there is no parameter 'stat' here; there are [cluster, tag, state, q, limit, cursor]",
+                "instances?stat=primary|400|invalid-parameter|unknown parameter 'stat'; this endpoint accepts [cluster, tag, state, q, limit, cursor]",
             })
     void reportsErrorsAsProblemDetails(String target, int status, String code, String detail) {
         TestNode.Response response = get(target);

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the API v2 endpoints for data that scripts register, and those that the web UI and {@code quorate raft} use.
+ * Tests the API v2 endpoints that store host attributes, access tokens and similar data, and the endpoints that the
+ * web UI and {@code quorate raft} use.
  */
 class ApiV2RegistrationsTest {
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the origin that audit records show. Requests are passed in memory, so the addresses are only request attributes. */
+/** Tests the client address in audit records. No socket is used: each address is only a request attribute. */
 class AuditOriginTest {
 
     private final FakeNodeCluster raftCluster = FakeNodeCluster.ofThree();

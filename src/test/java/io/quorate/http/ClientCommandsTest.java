@@ -96,7 +96,7 @@ class ClientCommandsTest {
                 row("which-master", "instance/db2/3306", j -> key(j.get("MasterKey")), "db1:3306"),
                 row("which-master of a master", "instance/db1/3306", j -> key(j.get("MasterKey")), ":0"),
                 row("which-replicas", "instance-replicas/db1/3306", ClientCommandsTest::keys, "db2:3306 db3:3306"),
-                row("which-replicas of nobody", "instance-replicas/nobody/3306", ClientCommandsTest::rawJson, "[]"),
+                row("which-replicas of an unknown server", "instance-replicas/nobody/3306", ClientCommandsTest::rawJson, "[]"),
                 row("which-cluster", "cluster-info/db2:3306", field("ClusterName"), "db1:3306"),
                 row("which-cluster by name", "cluster-info/db2", field("ClusterName"), "db1:3306"),
                 row("which-cluster-alias", "cluster-info/shop", field("ClusterAlias"), "shop"),
@@ -117,7 +117,7 @@ class ClientCommandsTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("readingCommands")
+    @MethodSource("readCommands")
     void answersReadCommands(String command, String path, Function<JsonNode, String> filter, String expectedOutput) {
         TestNode.Response response = node.get("/api/" + path);
         assertThat(response.status()).isEqualTo(200);
@@ -173,7 +173,7 @@ class ClientCommandsTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("changingCommands")
+    @MethodSource("writeCommands")
     void answersWriteCommands(String command, String path, Function<JsonNode, String> filter, String expectedOutput) {
         TestNode.Response response = node.get("/api/" + path);
         assertThat(response.json().get("Code").asText()).isEqualTo("OK");

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks each command's kind in {@code commands.txt} against the dry-run behavior of its endpoint. */
+/** Checks that, in {@code commands.txt}, only the kinds {@code planned} and {@code shown} support a dry run. */
 class ClientPlansTest {
 
     private static final Map<String, String> PLACEHOLDER_VALUES = Map.ofEntries(
@@ -48,14 +48,14 @@ class ClientPlansTest {
                 .filter(line -> !line.startsWith("["))
                 .map(line -> line.split("\\|"))
                 .filter(columns ->
-                        List.of("planned", "shown", "operation", "note").contains(columns[1].strip()))
+                        List.of("planned", "previewable", "operation", "metadata").contains(columns[1].strip()))
                 .map(columns -> Arguments.of(columns[0].strip(), columns[1].strip(), path(columns)));
     }
 
-    /** Commands of kind {@code shown} are recoveries, so they are sent for the primary. */
+    /** Commands of kind {@code previewable} are recoveries, so they are sent for the primary. */
     private static String path(String[] columns) {
         String path = fillPlaceholders(columns[2].strip());
-        return columns[1].strip().equals("shown") ? path.replace("db2/", "db1/") : path;
+        return columns[1].strip().equals("previewable") ? path.replace("db2/", "db1/") : path;
     }
 
     private static String fillPlaceholders(String template) {
@@ -72,7 +72,7 @@ class ClientPlansTest {
         TestNode.Response response =
                 node.send(HttpRequest.POST("/api/" + path + (path.contains("?") ? "&" : "?") + "dryRun=true"));
         boolean endpointExists = response.status() != 404;
-        boolean supportsDryRun = kind.equals("planned") || kind.equals("shown");
+        boolean supportsDryRun = kind.equals("planned") || kind.equals("previewable");
         if (supportsDryRun && !node.recovery.takeoverDryRunFlags.isEmpty()) {
             assertThat(node.recovery.takeoverDryRunFlags)
                     .as("%s: %s", name, response.body())

@@ -109,7 +109,7 @@ final class CompatibilityPage {
         }
     }
 
-    /** Parameter names differ between orchestrator and Quorate. */
+    /** Removes the parameter names from a path, because they differ between orchestrator and Quorate. */
     private static String withoutParameterNames(String pattern) {
         return pattern.replaceAll(":[A-Za-z]+", ":");
     }

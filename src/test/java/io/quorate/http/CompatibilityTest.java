@@ -27,7 +27,7 @@ class CompatibilityTest {
         }
     }
 
-    private static Map<String, String> rows(String text) {
+    private static Map<String, String> statesByRow(String text) {
         Map<String, String> rows = new HashMap<>();
         String section = "";
         for (String line : text.lines().toList()) {
@@ -46,14 +46,14 @@ class CompatibilityTest {
         if (Boolean.getBoolean("compatibility.write")) {
             Files.writeString(PAGE, generated);
         }
-        Map<String, String> documented = rows(Files.readString(PAGE));
-        Map<String, String> actual = rows(generated);
+        Map<String, String> documented = statesByRow(Files.readString(PAGE));
+        Map<String, String> actual = statesByRow(generated);
         assertThat(documented.keySet()).isEqualTo(actual.keySet());
         List<String> mismatches = new ArrayList<>();
         documented.forEach((row, state) -> {
             // A "not yet" entry may be out of date. Regenerating the page corrects it.
             if (!state.equals(actual.get(row)) && !state.equals(CompatibilityPage.NOT_YET)) {
-                mismatches.add(row + ": the page says '" + state + "', the code '" + actual.get(row) + "'");
+                mismatches.add(row + ": the page says '" + state + "', but the code says '" + actual.get(row) + "'");
             }
         });
         assertThat(mismatches)

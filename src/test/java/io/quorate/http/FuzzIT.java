@@ -59,7 +59,7 @@ class FuzzIT {
         long heapBefore = usedHeapAfterGc();
         send(traffic, WARM_UP_REQUESTS, REQUESTS);
         long growth = usedHeapAfterGc() - heapBefore;
-        System.out.println("FuzzIT statuses " + statusCounts + ", growth " + (growth >> 10) + " KiB");
+        System.out.println("FuzzIT statuses " + statusCounts + ", heap growth " + (growth >> 10) + " KiB");
         assertThat(growth)
                 .as("seed %s: heap growth after garbage collection, in bytes", seed)
                 .isLessThan(MAX_HEAP_GROWTH_BYTES);
@@ -93,7 +93,7 @@ class FuzzIT {
         try {
             reply = rawHttpConnection.send(rawRequest);
         } catch (SocketTimeoutException e) {
-            throw new AssertionError("no answer: " + description, e);
+            throw new AssertionError("timed out waiting for the response: " + description, e);
         }
         statusCounts.merge(reply.status(), 1, Integer::sum);
         if (reply.status() == 0) {

@@ -104,7 +104,7 @@ class GroupEndpointsTest {
         TestNode.Response unknown = node.get("/api/raft-yield/10.9.9.9");
         assertThat(unknown.status()).isEqualTo(500);
         assertThat(unknown.json().get("Message").asText())
-                .isEqualTo("No Raft member is called '10.9.9.9'; there are 10.0.0.1:10008, 10.0.0.2:10008, "
+                .isEqualTo("No Raft member is called '10.9.9.9'; the members are 10.0.0.1:10008, 10.0.0.2:10008, "
                         + "10.0.0.3:10008");
     }
 
@@ -236,7 +236,7 @@ class GroupEndpointsTest {
         assertThat(node.get("/api/tags/db1/3306").body()).isEqualTo("[\"a=1\"]");
         TestNode.Response tooLong = node.send(HttpRequest.GET("/api/tag/db1/3306?tag=a=1")
                 .addHeader(RawHeader.create("X-Request-Id", "x".repeat(101))));
-        assertThat(tooLong.json().get("Message").asText()).isEqualTo("X-Request-Id: 101 characters, expected 1 to 100");
+        assertThat(tooLong.json().get("Message").asText()).isEqualTo("X-Request-Id has 101 characters; expected 1 to 100");
     }
 
     @Test
@@ -247,7 +247,7 @@ class GroupEndpointsTest {
                 HttpRequest.GET("/api/tag/db1/3306?tag=a=1").addHeader(RawHeader.create("X-Request-Id", "r1")));
         assertThat(response.status()).isEqualTo(500);
         assertThat(response.json().get("Message").asText())
-                .isEqualTo("It is not known whether this took effect: the leader changed; it is safe to repeat it with "
+                .isEqualTo("It is not known whether this took effect: the leader changed; it is safe to repeat the request with "
                         + "the header X-Request-Id: r1");
         assertThat(node.sendRaw(HttpRequest.GET("/api/tag/db1/3306?tag=a=1")).getHeader("X-Request-Id"))
                 .isPresent();

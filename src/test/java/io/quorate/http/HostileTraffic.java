@@ -93,7 +93,7 @@ final class HostileTraffic {
         return random.nextInt(12) == 0 ? malformedRequest() : wellFramedRequest();
     }
 
-    /** The request's length or chunking is correct, whatever its content. */
+    /** Returns a request with a correct content length or chunking. Its content may still be invalid. */
     private RawRequest wellFramedRequest() {
         String method = pick(METHODS);
         String target = target();
@@ -114,7 +114,7 @@ final class HostileTraffic {
         return new RawRequest(ByteString.fromArray(bytes.toByteArray()), method.equals("HEAD"), true, summary(head));
     }
 
-    /** The request is truncated, declares a wrong length, or is not valid HTTP. */
+    /** Returns a request that is truncated, declares a wrong length, or is not valid HTTP. */
     private RawRequest malformedRequest() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         switch (random.nextInt(8)) {

@@ -118,7 +118,7 @@ public final class OpenApiValidator {
                     .validate(MAPPER.readTree(body))
                     .forEach(error -> errors.add(error.getInstanceLocation() + " " + error.getMessage()));
         } catch (IOException e) {
-            throw new UncheckedIOException("not JSON: " + body, e);
+            throw new UncheckedIOException("the response body is not JSON: " + body, e);
         }
         return errors;
     }

@@ -66,7 +66,7 @@ class OperationAnswersTest {
                         Map.of(DB2, "db2:3306: verify replication: failed"),
                         "take-master/db3/3306"))
                 .startsWith("Not done: ")
-                .endsWith("db2:3306: verify replication: failed; moved before, and left there: db3:3306");
+                .endsWith("db2:3306: verify replication: failed; these replicas were already moved and were not moved back: db3:3306");
     }
 
     @Test

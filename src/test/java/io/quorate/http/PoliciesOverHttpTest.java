@@ -55,7 +55,7 @@ class PoliciesOverHttpTest {
                 return setting;
             }
         }
-        throw new AssertionError("no " + name + " in " + response.body());
+        throw new AssertionError("the setting " + name + " is missing from the response: " + response.body());
     }
 
     private static String valueAndSource(TestNode.Response response, String name) {
@@ -109,7 +109,7 @@ class PoliciesOverHttpTest {
             value = {
                 "recoverPrimary|yes|'recoverPrimary' is 'yes'; expected true or false",
                 "confirmationAttempts|0|expected a whole number of 1 or more",
-                "tea|strong|there is no setting 'tea'; there are recoverPrimary",
+                "tea|strong|there is no setting 'tea'; the valid settings are recoverPrimary",
                 "hookSet|payments|defines no set",
             })
     void refusesUnknownSettingsAndInvalidValues(String name, String value, String expectedDetail) {

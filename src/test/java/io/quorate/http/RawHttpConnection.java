@@ -57,9 +57,9 @@ final class RawHttpConnection implements AutoCloseable {
     }
 
     private Reply read(boolean isHead) throws IOException {
-        String head = head();
+        String head = readHead();
         while (head.startsWith("HTTP/1.1 1")) {
-            head = head();
+            head = readHead();
         }
         if (head.isEmpty()) {
             return new Reply(0, "", "", true);
@@ -68,10 +68,10 @@ final class RawHttpConnection implements AutoCloseable {
         int status = Integer.parseInt(head.substring(9, 12));
         boolean closesConnection = lowerCaseHead.contains("\r\nconnection: close");
         return new Reply(
-                status, head, isHead || status == 304 || status == 204 ? "" : body(lowerCaseHead), closesConnection);
+                status, head, isHead || status == 304 || status == 204 ? "" : readBody(lowerCaseHead), closesConnection);
     }
 
-    private String head() throws IOException {
+    private String readHead() throws IOException {
         ByteArrayOutputStream head = new ByteArrayOutputStream();
         int lastFourBytes = 0;
         for (int b = in.read(); b >= 0; b = in.read()) {
@@ -84,7 +84,7 @@ final class RawHttpConnection implements AutoCloseable {
         return head.toString(StandardCharsets.ISO_8859_1);
     }
 
-    private String body(String lowerCaseHead) throws IOException {
+    private String readBody(String lowerCaseHead) throws IOException {
         int contentLengthIndex = lowerCaseHead.indexOf("\r\ncontent-length: ");
         if (contentLengthIndex >= 0) {
             int end = lowerCaseHead.indexOf("\r\n", contentLengthIndex + 2);

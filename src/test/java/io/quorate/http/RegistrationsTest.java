@@ -102,9 +102,9 @@ class RegistrationsTest {
         assertThat(details("heuristic-cluster-pool-lag/shop/readers")).isEqualTo("0");
         assertThat(errorMessage("heuristic-cluster-pool-lag/shop/writers"))
                 .isEqualTo(
-                        "No instances found in GetInstancesMaxLag: no pool member in cluster db1:3306 and pool writers whose lag is known");
+                        "No instances found in GetInstancesMaxLag: no pool member in cluster db1:3306 and pool writers has a known lag");
         node.get("/api/submit-pool-instances/broken?instances=pay2");
-        assertThat(errorMessage("heuristic-cluster-pool-lag/pay1:3306/broken")).endsWith("whose lag is known");
+        assertThat(errorMessage("heuristic-cluster-pool-lag/pay1:3306/broken")).endsWith("has a known lag");
     }
 
     @ParameterizedTest
@@ -191,7 +191,7 @@ class RegistrationsTest {
     void rendersARecordedTopologyByTime() {
         long now = TestNode.NOW.getEpochSecond();
         assertThat(errorMessage("topology/shop?at=" + now))
-                .startsWith("No topology of cluster db1:3306 was recorded by 2026");
+                .startsWith("No topology of cluster db1:3306 was recorded at or before 2026");
         assertThat(details("snapshot-topologies")).startsWith("\"Took ");
         for (String endpoint : List.of("topology", "topology-tabulated", "topology-tags")) {
             assertThat(node.get("/api/" + endpoint + "/shop?at=" + now)
@@ -200,6 +200,6 @@ class RegistrationsTest {
                     .isEqualTo("db1:3306\n- db2:3306\n- db3:3306");
         }
         assertThat(errorMessage("topology/shop?at=" + (now - 1))).startsWith("No topology");
-        assertThat(errorMessage("topology/shop?at=soon")).isEqualTo("Invalid at: 'soon' is not a Unix timestamp");
+        assertThat(errorMessage("topology/shop?at=soon")).isEqualTo("Invalid parameter at: 'soon' is not a Unix timestamp");
     }
 }

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** The OpenAPI document only grows: every released path, parameter, schema, field and enum value is still there. */
+/** Checks that the OpenAPI document still has every released path, parameter, schema, field and enum value. */
 class ReleasedOpenApiTest {
 
     private static final Set<String> DESCRIPTIVE_FIELDS = Set.of("description", "summary", "title", "version");

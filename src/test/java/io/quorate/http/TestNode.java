@@ -188,7 +188,7 @@ public final class TestNode implements AutoCloseable {
             try {
                 return MAPPER.readTree(body);
             } catch (IOException e) {
-                throw new UncheckedIOException("not JSON: " + body, e);
+                throw new UncheckedIOException("the response body is not JSON: " + body, e);
             }
         }
 

@@ -55,8 +55,8 @@ class WorkMetricsTest {
 
     @Test
     void reportsActiveProbesPerSecond() {
-        // One sample per whole second, ending now. One probe was running 5, 4 and 3 seconds ago; none spans another
-        // sample.
+        // The response has one entry per second, ending now. One probe was running 5, 4 and 3 seconds ago.
+        // No probe was running at the time of any other entry.
         assertThat(body("discovery-queue-metrics-raw/7"))
                 .isEqualTo("[" + "{\"Active\":0,\"Queued\":0},".repeat(1) + "{\"Active\":1,\"Queued\":0},".repeat(3)
                         + "{\"Active\":0,\"Queued\":0},".repeat(2) + "{\"Active\":0,\"Queued\":0}]");
@@ -85,7 +85,7 @@ class WorkMetricsTest {
                 "discovery-queue-metrics-raw/OTHER/5 | Unable to generate discovery queue aggregated metrics for unknown queue: 'OTHER'; expected one of [DEFAULT, DEADINSTANCES]",
                 "backend-query-metrics-raw/x | Invalid seconds: 'x' is not a whole number",
                 "write-buffer-metrics-aggregated/x | Invalid seconds: 'x' is not a whole number",
-                "reload-cluster-alias | This API call has been retired: aliases are never stale",
+                "reload-cluster-alias | This API call has been retired: cluster aliases are updated automatically",
             })
     void reportsInvalidRequests(String path, String message) {
         TestNode.Response response = node.get("/api/" + path);

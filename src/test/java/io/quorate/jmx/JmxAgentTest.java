@@ -110,7 +110,7 @@ class JmxAgentTest {
         node.log.propose(change).toCompletableFuture().join();
     }
 
-    /** A refresh unregisters beans before it registers new ones. */
+    /** Adds a cluster and waits for its bean. A refresh unregisters old beans first, so it is complete by then. */
     private void awaitRefresh() throws JMException {
         node.readModel.publish(
                 SampleServers.topology("new:3306", SampleServers.seen(SampleServers.primary("new", "new"))));

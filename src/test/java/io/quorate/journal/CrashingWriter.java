@@ -8,7 +8,8 @@ import java.util.stream.IntStream;
 
 /**
  * A process for the test to kill. It writes atomic groups of events for several persistence IDs, and prints
- * {@code id highest-number} after each acknowledgement. All groups have the same size, so a torn write is detectable.
+ * the persistence ID and its highest sequence number after each acknowledgement. All groups have the same size, so a
+ * partially written group is detectable.
  */
 final class CrashingWriter {
 

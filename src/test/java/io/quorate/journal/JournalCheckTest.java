@@ -62,7 +62,7 @@ class JournalCheckTest {
     void aDeletedFileIsNoticedThoughItCouldStillBeWritten() throws Exception {
         check();
         Files.delete(file());
-        assertThatThrownBy(this::check).hasMessageContaining("log.db was deleted or moved while it is in use");
+        assertThatThrownBy(this::check).hasMessageContaining("log.db was deleted or moved while in use");
     }
 
     @Test

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** Speaks a journal's actor protocol as a persistent actor does. */
+/** Sends a journal the same protocol messages that a persistent actor would send. */
 final class JournalClient {
 
     static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -119,7 +119,7 @@ final class JournalClient {
             } else if (message instanceof JournalProtocol.ReplayMessagesFailure failure) {
                 return new Replay(events, 0, String.valueOf(failure.cause().getMessage()));
             } else {
-                throw new AssertionError("Unexpected in a replay: " + message);
+                throw new AssertionError("Unexpected message during a replay: " + message);
             }
         }
     }
@@ -132,7 +132,7 @@ final class JournalClient {
             throw new AssertionError(failure.cause());
         }
         if (!(answer instanceof DeleteMessagesSuccess)) {
-            throw new AssertionError("Unexpected after a deletion: " + answer);
+            throw new AssertionError("Unexpected reply to a deletion: " + answer);
         }
     }
 }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class JournalContract {
 
-    /** No serializer is bound to it. */
+    /** An event type for which no serializer is configured. */
     record Unserializable(int nr) {}
 
     private TestStore store;

@@ -143,7 +143,7 @@ abstract class MysqlContract {
         ActorSystem nextSystem = store.start();
         JournalClient nextJournal = new JournalClient(nextSystem);
         assertThat(nextJournal.write("p", 2, "of the next")).containsExactly("ok 2");
-        // The first write may fail on the dead connection. Later writes fail on the epoch.
+        // The first write may fail on the dead connection. Later writes fail because the epoch is outdated.
         formerJournal.write("p", 2, "too late");
         assertThat(formerJournal.write("p", 2, "too late").get(0))
                 .startsWith("failed 2: ")
@@ -261,7 +261,7 @@ abstract class MysqlContract {
             ActorSystem system = newSchema().start();
             JournalClient journal = new JournalClient(system);
             List<String> answers = journal.write("p", 1, "a", new byte[5 << 20], new byte[3 << 20], "d");
-            assertThat(answers.get(1)).startsWith("rejected 2: ").contains("5242880 bytes", "takes at most");
+            assertThat(answers.get(1)).startsWith("rejected 2: ").contains("5242880 bytes", "accepts at most");
             assertThat(List.of(answers.get(0), answers.get(2), answers.get(3))).containsExactly("ok 1", "ok 3", "ok 4");
             assertThat(journal.replay("p").events()).hasSize(3);
             new SnapshotClient(system).save(akka.persistence.SnapshotMetadata.apply("p", 1), new byte[20 << 20]);

@@ -4,7 +4,7 @@ import io.quorate.sandbox.ServerDistribution;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 
-/** The journal on each server that this machine can start. */
+/** Runs the journal tests on each MySQL and MariaDB version that this machine can start. */
 class MysqlJournalIT {
 
     @Nested

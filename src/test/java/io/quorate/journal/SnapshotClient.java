@@ -13,7 +13,7 @@ import com.typesafe.config.ConfigFactory;
 import java.util.Optional;
 import scala.jdk.javaapi.OptionConverters;
 
-/** Speaks a snapshot store's actor protocol as a persistent actor does. */
+/** Sends a snapshot store the same protocol messages that a persistent actor would send. */
 final class SnapshotClient {
 
     private final ActorSystem system;
@@ -37,7 +37,7 @@ final class SnapshotClient {
             }
             return time;
         }
-        throw new AssertionError("Unexpected after a save: " + answer);
+        throw new AssertionError("Unexpected reply to a save request: " + answer);
     }
 
     Object ask(Object message) {
@@ -63,7 +63,7 @@ final class SnapshotClient {
     private void expect(Object message, Class<?> answerType) {
         Object answer = ask(message);
         if (!answerType.isInstance(answer)) {
-            throw new AssertionError("Unexpected after " + message + ": " + answer);
+            throw new AssertionError("Unexpected reply to " + message + ": " + answer);
         }
     }
 
@@ -78,7 +78,7 @@ final class SnapshotClient {
         if (answer instanceof SnapshotProtocol.LoadSnapshotFailed failed) {
             throw new AssertionError(failed.cause().getMessage(), failed.cause());
         }
-        throw new AssertionError("Unexpected after a load: " + answer);
+        throw new AssertionError("Unexpected reply to a load request: " + answer);
     }
 
     /** The sequence number of the newest matching snapshot; 0 if there is none. */

@@ -79,7 +79,7 @@ class SqliteCrashIT {
                 .start();
     }
 
-    /** Returns the highest acknowledged number for each persistence id. */
+    /** Returns the highest acknowledged sequence number for each persistence id. */
     private Map<String, Long> runAndKill(Path file, int acknowledgements) throws Exception {
         Process writer = start(file);
         Map<String, Long> acknowledged = new HashMap<>();
@@ -110,7 +110,7 @@ class SqliteCrashIT {
             assertThat(replay.failure()).as(description).isEmpty();
             assertThat(replay.highest()).as(description).isGreaterThanOrEqualTo(highest);
             assertThat(replay.highest() % CrashingWriter.EVENTS_PER_WRITE)
-                    .as("torn group, " + description)
+                    .as("no atomic write is partially stored, " + description)
                     .isZero();
             assertThat(replay.payloads())
                     .as(description)

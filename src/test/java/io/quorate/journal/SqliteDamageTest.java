@@ -107,7 +107,7 @@ class SqliteDamageTest {
             byte[] originalBytes = Files.readAllBytes(file);
             Files.write(file, Arrays.copyOf(originalBytes, (int) truncatedSize));
             assertThat(replay().failure())
-                    .as("cut to %d of %d", truncatedSize, size)
+                    .as("file truncated to %d of %d bytes", truncatedSize, size)
                     .contains("damaged", file.toString());
             Files.write(file, originalBytes);
         }

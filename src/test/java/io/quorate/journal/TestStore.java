@@ -44,9 +44,9 @@ record TestStore(String settings, Connector connect) {
 
     /** Returns the number of rows changed. */
     int sql(String statement) {
-        try (Connection connection = connect.open();
-                var sql = connection.createStatement()) {
-            return sql.executeUpdate(statement);
+    try (Connection connection = connect.open();
+    var jdbcStatement = connection.createStatement()) {
+    return jdbcStatement.executeUpdate(statement);
         } catch (SQLException e) {
             throw new IllegalStateException(statement, e);
         }

@@ -18,7 +18,7 @@ import javax.net.ssl.SSLContext;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Assumptions;
 
-/** One node of etcd on loopback. */
+/** A single-node etcd server that listens on the loopback interface. */
 public final class EtcdServer implements AutoCloseable {
 
     private static final Path PROGRAM = Path.of("/usr/bin/etcd");

@@ -34,7 +34,7 @@ class EtcdUsersIT {
             try (KeyValueStore store = connect(server, "", "")) {
                 assertThatThrownBy(() -> store.write(StoreContract.publication("mysql/master/orders", "db2", 6)))
                         .isInstanceOf(StoreException.class)
-                        .hasMessageContaining("etcd refuses");
+                        .hasMessageContaining("etcd refused the request");
             }
         }
     }

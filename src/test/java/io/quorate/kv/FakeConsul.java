@@ -131,7 +131,7 @@ public final class FakeConsul implements AutoCloseable {
                 if (key.startsWith(prefix)) {
                     ObjectNode node = entries.addObject().put("Key", key).put("ModifyIndex", entry.index());
                     node.put("Flags", 0).put("LockIndex", 0).put("CreateIndex", entry.index());
-                    // An empty value is null.
+                    // Consul returns an empty value as null.
                     node.put("Value", entry.value().isEmpty() ? null : encoded(entry.value()));
                 }
             });

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 /** The behavior required of every store. Each test uses its own base key, so the tests can share a server. */
 abstract class StoreContract {
 
+    /** Identifies a sequence of revision numbers. Revisions are comparable only within one series. */
     private static final String SERIES = "a1b2c3d4";
     private static final int WRITERS = 8;
 

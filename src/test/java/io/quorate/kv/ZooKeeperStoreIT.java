@@ -95,7 +95,7 @@ class ZooKeeperStoreIT extends StoreContract {
         }
     }
 
-    /** A server refuses a client that has seen later transactions than its own. */
+    /** A ZooKeeper server refuses a client that has seen a newer transaction ID than the server has. */
     @Test
     void writesToAnEnsembleThatWasRebuilt() throws Exception {
         int port = FreePort.take();

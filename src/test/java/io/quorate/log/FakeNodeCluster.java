@@ -79,8 +79,8 @@ public final class FakeNodeCluster implements NodeCluster {
         return this;
     }
 
-    /** Marks this node as removed from the cluster, with the given message. */
-    public synchronized void remove(Optional<String> message) {
+    /** Marks this node as removed from the cluster, with the given message. An empty value undoes the removal. */
+    public synchronized void setRemovalMessage(Optional<String> message) {
         removalMessage = message;
     }
 

@@ -31,7 +31,7 @@ public abstract class ReplicatedLogContract {
     /** Starts the log on this test's storage, which outlasts {@link #stop}. */
     protected abstract ReplicatedLog start();
 
-    /** May be called twice. */
+    /** Stops the log. Must tolerate a call when the log is already stopped. */
     protected abstract void stop();
 
     protected abstract NodeCluster nodeCluster();
@@ -111,6 +111,7 @@ public abstract class ReplicatedLogContract {
         assertThat(log.state().keyValues().get("k")).contains("2");
     }
 
+    /** The state machine refuses a change after it is committed. An invalid change is rejected before it is written. */
     @Test
     void distinguishesRefusedChangesRejectedChangesAndAnUnavailableLog() {
         log.onApplied(state -> {

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The golden file holds the journal rows (manifest, payload) that the first release wrote while managing four MySQL 8.0
- * servers. D and A died and B was promoted; D rejoined; A returned and was refused for an errant transaction; B died and C
- * was promoted.
+ * servers. First, servers D and A died and B was promoted. D then rejoined. A returned, but could not rejoin because it
+ * had an errant transaction. Finally, B died and C was promoted.
  */
 class StatusMigrationTest {
 
@@ -83,6 +83,7 @@ class StatusMigrationTest {
 
     @Test
     void offlineModeInFormatOneCarriesTheMessageThatTheFirstReleaseReads() {
+        // The step messages in this class are the first release's exact wording, which the migration parses.
         RecordSteps written = StatusMigration.asSteps(
                 new RecoveryChange.SetServerStatus("uid", key("db1"), ServerStatus.Event.OFFLINE_MODE, NOW, ""));
 

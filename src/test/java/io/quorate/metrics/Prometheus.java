@@ -26,7 +26,7 @@ public final class Prometheus implements AutoCloseable {
     private final int port = FreePort.take();
     private final Instant startedAt = Instant.now();
 
-    /** @param targets {@code host:port} */
+    /** @param targets the servers to scrape, each as {@code host:port} */
     public Prometheus(Path folder, List<String> targets) throws IOException {
         Path file =
                 Files.writeString(folder.resolve("prometheus.yml"), """
@@ -57,7 +57,7 @@ public final class Prometheus implements AutoCloseable {
         assertThat(tool.onExit().join().exitValue()).as(output).isZero();
     }
 
-    /** The values that the query has had since the start. */
+    /** Returns all values of the query since this server started. */
     public List<String> values(String query) throws IOException {
         URI uri = URI.create("http://127.0.0.1:" + port + "/api/v1/query_range?step=0.5&start=" + startedAt + "&end="
                 + Instant.now() + "&query=" + URLEncoder.encode(query, StandardCharsets.UTF_8));

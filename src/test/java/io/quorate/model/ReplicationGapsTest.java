@@ -22,26 +22,26 @@ class ReplicationGapsTest {
      */
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
-            own events skipped      | p gtid=1-5,r:1-37;+ r gtid=1-5,r:1-7                                   | SKIPPED
-            hole                    | p gtid=1-40;+ r gtid=1-7,30-40                                         | SKIPPED
-            inherited               | p gtid=1-40;+ m gtid=1-7,30-40;  + r gtid=1-7,30-40                    | SKIPPED
-            purged                  | p gtid=1-40 purged=1-20;+ r stopped gtid=1-7                           | PURGED
-            still reading           | p gtid=1-5,r:1-37;+ r gtid=1-5,r:1-7 read=bin.000001:500               | ''
-            parallel applier        | p gtid=1-40;+ r gtid=1-7,30-35 retrieved=1-40                          | ''
-            newest transactions     | p gtid=1-40;+ r gtid=1-39                                              | ''
-            purged after its probe  | p gtid=1-40 purged=1-20;+ r gtid=1-7 read=bin.000001:500               | ''
-            own ID, not started     | * mariadb;p gtid=0-2-37,0-1-42;+ r stopped gtid=0-2-7                  | OWN_SERVER_ID
-            own ID, moved past      | * mariadb;p gtid=0-2-37,0-1-42;+ r gtid=0-2-7,0-1-42                   | OWN_SERVER_ID
-            own ID, idle source     | * mariadb;p gtid=0-2-37;+ r gtid=0-2-37 binlog-state=0-2-7             | OWN_SERVER_ID
-            own ID, other domain    | * mariadb;p gtid=0-1-9,1-2-5;+ r gtid=0-1-9,1-2-3                      | OWN_SERVER_ID
-            position set forward    | * mariadb;p gtid=0-9-37,0-1-42;+ r gtid=0-9-7,0-1-42                   | SKIPPED
-            restored correctly      | * mariadb;p gtid=0-2-37,0-1-42;+ r gtid=0-1-40                         | ''
-            restored at the change  | * mariadb;p gtid=0-2-37,0-1-42;+ r gtid=0-2-37                         | ''
-            new server ID           | * mariadb;p gtid=0-9-37,0-1-42;+ r gtid=0-9-7                          | ''
-            errant, and lagging     | * mariadb;p gtid=0-9-37,0-1-42;+ r gtid=0-9-7,0-2-50                   | ''
-            co-primary wrote since  | * mariadb;p co-primary=r gtid=0-2-37;+ r writable gtid=0-2-30 seen=0s  | ''
-            takeover since its probe| * mariadb;p co-primary=r gtid=0-2-37;+ r gtid=0-1-30 seen=3s           | ''
-            tagged                  | * mariadb;p gtid=0-1-42;+ r gtid=0-1-42 tag=incomplete-data=gap        | SKIPPED
+            replica skipped events with its own UUID        | p gtid=1-5,r:1-37;+ r gtid=1-5,r:1-7                                   | SKIPPED
+            hole in the replica's GTID set                  | p gtid=1-40;+ r gtid=1-7,30-40                                         | SKIPPED
+            hole inherited from an intermediate source      | p gtid=1-40;+ m gtid=1-7,30-40;  + r gtid=1-7,30-40                    | SKIPPED
+            missing transactions were purged                | p gtid=1-40 purged=1-20;+ r stopped gtid=1-7                           | PURGED
+            replica is still reading the binary log         | p gtid=1-5,r:1-37;+ r gtid=1-5,r:1-7 read=bin.000001:500               | ''
+            temporary hole from a parallel applier          | p gtid=1-40;+ r gtid=1-7,30-35 retrieved=1-40                          | ''
+            only the newest transaction is missing          | p gtid=1-40;+ r gtid=1-39                                              | ''
+            source purged after the replica was probed      | p gtid=1-40 purged=1-20;+ r gtid=1-7 read=bin.000001:500               | ''
+            stopped replica lacks events with its server ID | * mariadb;p gtid=0-2-37,0-1-42;+ r stopped gtid=0-2-7                  | OWN_SERVER_ID
+            replica moved past events with its server ID    | * mariadb;p gtid=0-2-37,0-1-42;+ r gtid=0-2-7,0-1-42                   | OWN_SERVER_ID
+            events with its server ID skipped, source idle  | * mariadb;p gtid=0-2-37;+ r gtid=0-2-37 binlog-state=0-2-7             | OWN_SERVER_ID
+            events with its server ID missing in domain 1   | * mariadb;p gtid=0-1-9,1-2-5;+ r gtid=0-1-9,1-2-3                      | OWN_SERVER_ID
+            GTID position was advanced manually             | * mariadb;p gtid=0-9-37,0-1-42;+ r gtid=0-9-7,0-1-42                   | SKIPPED
+            replica was restored from a recent backup       | * mariadb;p gtid=0-2-37,0-1-42;+ r gtid=0-1-40                         | ''
+            replica was restored to the point of failover   | * mariadb;p gtid=0-2-37,0-1-42;+ r gtid=0-2-37                         | ''
+            replica has a new server ID                     | * mariadb;p gtid=0-9-37,0-1-42;+ r gtid=0-9-7                          | ''
+            lagging replica has an errant transaction       | * mariadb;p gtid=0-9-37,0-1-42;+ r gtid=0-9-7,0-2-50                   | ''
+            co-primary wrote after it was probed            | * mariadb;p co-primary=r gtid=0-2-37;+ r writable gtid=0-2-30 seen=0s  | ''
+            takeover happened after the replica was probed  | * mariadb;p co-primary=r gtid=0-2-37;+ r gtid=0-1-30 seen=3s           | ''
+            replica has the incomplete-data tag             | * mariadb;p gtid=0-1-42;+ r gtid=0-1-42 tag=incomplete-data=gap        | SKIPPED
             """)
     void classifiesGaps(String name, String topologyText, String kind) {
         assertThat(gap(topologyText.replace(';', '\n'))
@@ -51,8 +51,8 @@ class ReplicationGapsTest {
     }
 
     /**
-     * Compares random points of one history, with role changes, probes at different times and replicas restored from
-     * backups.
+     * Places the primary and the replica at random points of the same transaction history. This covers role changes,
+     * probes at different times and replicas restored from backups.
      */
     @Test
     void aMariaDbReplicaThatHoldsAPrefixOfTheHistoryHasNoGap() {

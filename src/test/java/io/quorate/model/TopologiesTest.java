@@ -91,8 +91,8 @@ class TopologiesTest {
     @Test
     void refusesUnknownOrContradictoryKeywords() {
         assertThatThrownBy(() -> Topologies.parse("db1 primary sleepy"))
-                .hasMessageContaining("unknown word \"sleepy\" at db1:3306");
-        assertThatThrownBy(() -> Topologies.parse("db1 mood=good")).hasMessageContaining("unknown word \"mood=\"");
-        assertThatThrownBy(() -> Topologies.parse("db1 replica")).hasMessageContaining("a replica has a source");
+                .hasMessageContaining("unknown keyword \"sleepy\" at db1:3306");
+        assertThatThrownBy(() -> Topologies.parse("db1 mood=good")).hasMessageContaining("unknown keyword \"mood=\"");
+        assertThatThrownBy(() -> Topologies.parse("db1 replica")).hasMessageContaining("a replica must have a source");
     }
 }

@@ -33,16 +33,16 @@ final class TopologyKeywords {
         if (equalsIndex < 0) {
             Consumer<TopologyServerSpec> flag = FLAG_KEYWORDS.get(keyword);
             if (flag == null) {
-                throw new IllegalArgumentException("unknown word \"" + keyword + "\" at " + spec.key + "; known: "
-                        + FLAG_KEYWORDS.keySet() + " and, with a value, " + VALUE_KEYWORDS.keySet());
+                throw new IllegalArgumentException("unknown keyword \"" + keyword + "\" at " + spec.key + "; known flags: "
+                + FLAG_KEYWORDS.keySet() + "; known keywords that take a value: " + VALUE_KEYWORDS.keySet());
             }
             flag.accept(spec);
             return;
         }
         BiConsumer<TopologyServerSpec, String> value = VALUE_KEYWORDS.get(keyword.substring(0, equalsIndex));
         if (value == null) {
-            throw new IllegalArgumentException("unknown word \"" + keyword.substring(0, equalsIndex) + "=\" at "
-                    + spec.key + "; known: " + VALUE_KEYWORDS.keySet());
+            throw new IllegalArgumentException("unknown keyword \"" + keyword.substring(0, equalsIndex) + "=\" at "
+                    + spec.key + "; known keywords that take a value: " + VALUE_KEYWORDS.keySet());
         }
         value.accept(spec, keyword.substring(equalsIndex + 1));
     }
@@ -52,9 +52,9 @@ final class TopologyKeywords {
     }
 
     private static void registerRoleAndProbeKeywords() {
-        flag("primary", s -> require(s.parent == null, "a primary has no source", s));
-        flag("replica", s -> require(s.parent != null, "a replica has a source", s));
-        flag("intermediate", s -> require(s.parent != null, "an intermediate source has a source", s));
+        flag("primary", s -> require(s.parent == null, "a primary must not have a source", s));
+        flag("replica", s -> require(s.parent != null, "a replica must have a source", s));
+        flag("intermediate", s -> require(s.parent != null, "an intermediate source must have a source", s));
         flag("names-cluster", s -> s.namesCluster = true);
         for (ProbeFailure.Kind kind : ProbeFailure.Kind.values()) {
             flag(keywordOf(kind), s -> s.failure = Optional.of(kind));
@@ -195,7 +195,7 @@ final class TopologyKeywords {
     private static void require(boolean condition, String rule, TopologyServerSpec spec) {
         if (!condition) {
             throw new IllegalArgumentException(
-                    rule + ", but " + spec.key + " is indented differently in the topology text");
+                    rule + ", but " + spec.key + " is indented in a way that contradicts this role");
         }
     }
 

@@ -26,6 +26,7 @@ final class TopologyServerSpec {
     static final String DEFAULT_COORDINATES = "bin.000001:1000";
 
     final InstanceKey key;
+    /** The server's position in the topology text, starting at 1. Its default server ID and UUID derive from this. */
     final int number;
     final @Nullable TopologyServerSpec parent;
     boolean namesCluster;
@@ -42,6 +43,7 @@ final class TopologyServerSpec {
 
     // Operator annotations.
     Optional<Duration> downtimeLeft = Optional.empty();
+    // "drawn" is a placeholder that marks a value as coming from the topology text. Tests expect this word.
     String downtimeReason = "drawn";
     Optional<Duration> clusterDowntimeLeft = Optional.empty();
     boolean inMaintenance;

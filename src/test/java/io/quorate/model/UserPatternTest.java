@@ -30,7 +30,7 @@ class UserPatternTest {
                 .isFalse();
     }
 
-    static List<String> explosive() {
+    static List<String> expressionsThatTimeOut() {
         return List.of(
                 "(?!q)" + ".*".repeat(30) + "x",
                 "(|)".repeat(60) + "(?!)",
@@ -41,7 +41,7 @@ class UserPatternTest {
     }
 
     @ParameterizedTest
-    @MethodSource("explosive")
+    @MethodSource("expressionsThatTimeOut")
     void timedOutSearchIsFalseForIsFoundInAndTrueForMayBeFoundIn(String expression) {
         UserPattern pattern = UserPattern.compile(expression);
         assertThat(pattern.isFoundIn(HOST)).isFalse();

@@ -30,9 +30,10 @@ public final class MutatedCode {
     private MutatedCode() {}
 
     /**
-     * Returns a new instance of the trial that runs on the patched code.
+     * Returns a new instance of the simulation that runs on the patched code.
      *
-     * @param prefix the classes to reload: the trial, the patched classes and all classes that use them
+     * @param prefix the name prefix of the classes to reload; must cover the simulation, the patched classes and all
+     * classes that use them
      * @param trial maps a seed to the violated invariant, or to an empty string; needs a public constructor
      */
     public static LongFunction<String> load(
@@ -44,7 +45,7 @@ public final class MutatedCode {
                     loader.loadClass(trial.getName()).getDeclaredConstructor().newInstance();
             return reloaded;
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("the trial of " + patches + " does not start", e);
+            throw new IllegalStateException("cannot instantiate the simulation for " + patches, e);
         }
     }
 
@@ -81,7 +82,7 @@ public final class MutatedCode {
         };
     }
 
-    /** Adds the product's own location, because a test launcher may leave it out of {@code java.class.path}. */
+    /** Adds the location of the main classes, because a test launcher may leave it out of {@code java.class.path}. */
     private static String classPath() {
         try {
             Path product = Path.of(RaftCore.class
@@ -91,7 +92,7 @@ public final class MutatedCode {
                     .toURI());
             return product + File.pathSeparator + System.getProperty("java.class.path");
         } catch (URISyntaxException e) {
-            throw new IllegalStateException("the product's code location is not a valid URI", e);
+            throw new IllegalStateException("the location of the main classes is not a valid URI", e);
         }
     }
 

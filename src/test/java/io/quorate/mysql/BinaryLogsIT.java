@@ -83,8 +83,8 @@ class BinaryLogsIT {
     }
 
     /**
-     * Pages as {@link BinaryLogs#events} documents: each page starts with the previous page's last event, which is
-     * dropped.
+     * Reads all events page by page. As documented for {@link BinaryLogs#events}, each page starts with the previous
+     * page's last event, so that duplicate is dropped.
      */
     private static List<BinlogEvent> readAllPages(ServerGateway server, BinlogCoordinates from, int size)
             throws ServerException {

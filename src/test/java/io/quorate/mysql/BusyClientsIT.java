@@ -45,7 +45,10 @@ class BusyClientsIT {
         fixture.close();
     }
 
-    /** The server reads a lock and the state of its session at different moments. */
+    /**
+     * The server reads a lock and its session's state at different moments. A statement that ends in between can look
+     * like an idle session that holds a lock.
+     */
     @Test
     void aStatementThatEndsDuringTheCheckIsNotATableLock() throws Exception {
         AtomicBoolean isDone = new AtomicBoolean();
@@ -66,20 +69,20 @@ class BusyClientsIT {
         assertThat(busyClients).isEmpty();
     }
 
-    /** The server subtracts whole seconds, so 1 ms across the end of a second counts as 1 s. */
+    /** The server computes ages in whole seconds, so 1 ms that spans a second boundary counts as 1 s. */
     @Test
     void aTransactionIsNeverReportedAsOlderThanItIs() throws Exception {
         try (ServerGateway gateway = MySqlFixture.operationsGateway(server.key());
                 Connection connection = server.connect();
                 Statement statement = connection.createStatement()) {
             gateway.clients().busy(MIN_AGE);
-            // Begin late in a second.
+            // Start the transaction 200 ms before a second boundary.
             statement.execute("DO SLEEP((1800000 - MICROSECOND(NOW(6))) % 1000000 / 1000000)");
             long startNanos = System.nanoTime();
             statement.execute("BEGIN");
             statement.execute("INSERT INTO app.t VALUES ()");
 
-            // InnoDB refreshes its transaction list only after 100 ms without a reader.
+            // InnoDB refreshes its transaction list only if the list has not been read for 100 ms.
             List<BusyClient> busyClients = Awaitility.await()
                     .atMost(TIMEOUT)
                     .pollInterval(Duration.ofMillis(150))

@@ -18,7 +18,7 @@ public final class FakeSession implements Session {
 
     public final List<String> blocked = new ArrayList<>();
 
-    private final Map<String, List<Row>> answers = new LinkedHashMap<>();
+    private final Map<String, List<Row>> rowsByPrefix = new LinkedHashMap<>();
     private final Map<String, Integer> errors = new LinkedHashMap<>();
 
     /** Simulates a server with the given version and global variables. */
@@ -39,7 +39,7 @@ public final class FakeSession implements Session {
 
     public FakeSession answers(String prefix, Row... rows) {
         errors.remove(prefix);
-        answers.put(prefix, List.of(rows));
+        rowsByPrefix.put(prefix, List.of(rows));
         return this;
     }
 
@@ -81,7 +81,7 @@ public final class FakeSession implements Session {
                 throw new SQLException("error " + number, number == 0 ? "08S01" : "HY000", number);
             }
         }
-        return answers.entrySet().stream()
+        return rowsByPrefix.entrySet().stream()
                 .filter(entry -> statement.startsWith(entry.getKey()))
                 .map(Map.Entry::getValue)
                 .findFirst()

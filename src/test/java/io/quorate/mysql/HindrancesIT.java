@@ -166,7 +166,7 @@ class HindrancesIT {
                 assertThat(gateway.clients().blockage(true)).contains(Blockage.APPLIER_WAITING);
                 try (ServerGateway fresh = MySqlFixture.probeGateway(replica.key())) {
                     assertThat(fresh.probe().hindrances().appliersWaitFor())
-                            .as("the first probe that sees the backlog")
+                            .as("a new gateway's first probe reports the waiting applier")
                             .isNotEmpty();
                 }
             }
@@ -206,6 +206,6 @@ class HindrancesIT {
                     .atMost(TIMEOUT)
                     .until(() -> gateway.clients().blockage(true).isEmpty());
         }
-        assertThat(gateway.readBinlogEnd()).as("the checks write nothing").isEqualTo(logEnd);
+        assertThat(gateway.readBinlogEnd()).as("the lock checks write nothing to the binary log").isEqualTo(logEnd);
     }
 }

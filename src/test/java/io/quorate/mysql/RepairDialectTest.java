@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Statements for repairs and binary logs in each dialect. */
+/** Tests the statements that repair a replica or access its binary logs, in each SQL dialect. */
 class RepairDialectTest {
 
     private static final Gtid GTID = OracleGtidSet.parse("230ea8ea-81e3-11e4-972a-e25ec4bd140a:5")

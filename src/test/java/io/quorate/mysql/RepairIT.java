@@ -36,13 +36,14 @@ class RepairIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     /**
-     * Sorts after every server's UUID, to catch code that takes the last entry of {@code gtid_executed} for the source.
+     * The UUID of these GTIDs sorts after every server's UUID. This exposes code that assumes that the last entry of
+     * {@code gtid_executed} belongs to the source.
      */
     private static final String ERRANT_GTIDS = "ffffffff-ffff-4fff-8fff-ffffffffffff:1-3";
 
     /**
-     * Access denied, plugin not loaded, and plugin requires a secure connection. MySQL 8 picks a random plugin for an
-     * unknown account to hide that it does not exist.
+     * The errors "access denied", "plugin not loaded" and "plugin requires a secure connection". Any of them can
+     * occur, because MySQL 8 hides that an account does not exist by choosing a random authentication plugin.
      */
     private static final Object[] LOGIN_ERRORS = {1045, 1524, 2061};
 

@@ -43,7 +43,7 @@ final class RoundTripCountingProxy implements AutoCloseable {
                 startDaemon(() -> copy(server, client, false));
             }
         } catch (IOException e) {
-            // Closed: the test is over.
+            // The listener was closed because the test has ended.
             return;
         }
     }
@@ -71,7 +71,7 @@ final class RoundTripCountingProxy implements AutoCloseable {
     }
 
     private static void startDaemon(Runnable task) {
-        Thread thread = new Thread(task, "counting-link");
+        Thread thread = new Thread(task, "round-trip-counting-proxy");
         thread.setDaemon(true);
         thread.start();
     }

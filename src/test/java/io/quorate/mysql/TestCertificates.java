@@ -92,7 +92,7 @@ record TestCertificates(Path folder, String authority) {
                     .redirectOutput(log.toFile())
                     .start();
         } catch (IOException e) {
-            Assumptions.abort("openssl, which makes the certificates, is not installed");
+            Assumptions.abort("cannot generate test certificates: openssl is not installed");
             return;
         }
         if (!process.waitFor(60, TimeUnit.SECONDS) || process.exitValue() != 0) {

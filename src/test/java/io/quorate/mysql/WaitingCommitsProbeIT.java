@@ -20,7 +20,10 @@ import java.util.concurrent.Executors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** A resumed failover relies on this behaviour when its candidate is already writable but has no replica yet. */
+/**
+ * Tests that a server can be probed while its commits wait for a semi-sync acknowledgement. A resumed failover relies
+ * on this when its candidate is already writable but has no replica yet.
+ */
 class WaitingCommitsProbeIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -38,8 +41,8 @@ class WaitingCommitsProbeIT {
                 SandboxServer server = topology.primary();
                 server.execute("CREATE DATABASE app", "CREATE TABLE app.t (id INT PRIMARY KEY)");
                 LosslessSemiSync.setSourceEnabled(server, true);
-                // The first commit waits for an acknowledgement. The second waits behind it with the binary log's
-                // mutex.
+                // The first commit waits for an acknowledgement. The second commit waits behind it while holding
+                // the binary log's mutex.
                 startCommit(clients, server, 1);
                 startCommit(clients, server, 2);
                 JdbcServerGateways gateways = new JdbcServerGateways(MySqlFixture.settings(), InstantSource.system());
@@ -69,7 +72,7 @@ class WaitingCommitsProbeIT {
         });
         String waiting =
                 "SELECT COUNT(*) FROM information_schema.processlist" + " WHERE info LIKE 'INSERT%' AND time_ms > 500";
-        Awaitility.await("commit " + row + " waits")
+        Awaitility.await("commit " + row + " is blocked")
                 .atMost(Duration.ofMinutes(1))
                 .until(() -> server.queryOne(waiting).equals(Optional.of(Integer.toString(row))));
     }

@@ -83,7 +83,7 @@ class SettingTest {
         for (Setting other : Setting.ALL) {
             if (!other.equals(setting)) {
                 assertThat(other.valueIn(policy, SHOP))
-                        .as("%s is not touched", other)
+                        .as("%s keeps its default value", other)
                         .isEqualTo(other.valueIn(ClusterPolicy.DEFAULT, SHOP));
             }
         }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** One prober in a large fleet. The test decides when its server calls run. */
+/** Tests one prober in a large fleet. The prober's calls to the server are queued until the test runs them. */
 class LargeFleetProberTest {
     private final ActorTestKit kit =
             ActorTestKit.create(ManualTime.config().withFallback(ActorTestKit.applicationTestConfig()));
@@ -85,7 +85,7 @@ class LargeFleetProberTest {
         assertThat(server.pings).hasValue(1);
         assertThat(observations.getLast().failure().isPresent()).isEqualTo(isDead);
         advance(100);
-        assertThat(calls).as("the ping budget does not limit a failing source").hasSize(isDead ? 1 : 0);
+        assertThat(calls).as("the ping rate limit does not apply to a failing source").hasSize(isDead ? 1 : 0);
     }
 
     @Test

@@ -37,7 +37,7 @@ class ProbeQueueTest {
         return count;
     }
 
-    /** Returns the number of calls in the last tick. */
+    /** Runs the given number of ticks and returns how many calls ran in the last tick. */
     private int ticks(int count, Duration lag) {
         int calls = 0;
         for (int i = 0; i < count; i++) {

@@ -35,7 +35,7 @@ class ProberTest {
     private static final Props ON_THE_SAME_THREAD =
             DispatcherSelector.fromConfig("akka.test.calling-thread-dispatcher");
 
-    /** Few pings per poll, because each clock advance costs the test about 100 ms. */
+    /** These settings allow only a few pings per poll period, because each clock advance takes about 100 ms. */
     private static final ProbeSettings SETTINGS = new ProbeSettings(
             Duration.ofMillis(600), Duration.ofMillis(100), Duration.ofMillis(400), Duration.ofMillis(1000), 300);
 

@@ -34,7 +34,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A gateway that succeeds or fails as the test sets it to, and counts its calls. */
+/** A fake gateway that counts its calls. The test controls whether they succeed or fail. */
 final class ScriptedGateway implements ServerGateway {
 
     private final InstanceKey key;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** One prober that receives other nodes' results. The test decides when its server calls run. */
+/** Tests a prober that receives other nodes' results. Its calls to the server are queued until the test runs them. */
 class SharedProberTest {
 
     private static final Duration POLL = ProbeSettings.DEFAULT.pollPeriod();

@@ -37,7 +37,7 @@ class LiveReadinessTest {
     private final AtomicLong seconds = new AtomicLong();
     private final AtomicInteger evaluations = new AtomicInteger();
 
-    /** The clock advances a second per reading, so each evaluation appears slow enough to be cached. */
+    /** The clock advances one second on every call, so each evaluation appears slow enough to be cached. */
     private final LiveReadiness liveReadiness = new LiveReadiness(
             readModel,
             cluster -> {

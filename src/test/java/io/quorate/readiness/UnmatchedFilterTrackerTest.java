@@ -24,7 +24,7 @@ class UnmatchedFilterTrackerTest {
         assertThat(tracker.update(List.of(MISTYPED))).isEmpty();
     }
 
-    /** Servers are discovered one by one after a start. */
+    /** After startup, servers are discovered one by one, so an entry may match nothing at first. */
     @Test
     void aMatchResetsTheMissCount() {
         UnmatchedFilterTracker tracker = new UnmatchedFilterTracker(2);

@@ -67,7 +67,7 @@ public final class FakeLog implements ReplicatedLog {
             return CompletableFuture.failedFuture(new LogUnavailable("a member does not support the format"));
         }
         if (rejectedOnce.remove(change.getClass())) {
-            return CompletableFuture.failedFuture(new LogUnavailable("too much is waiting"));
+            return CompletableFuture.failedFuture(new LogUnavailable("too many proposals are pending"));
         }
         proposed.add(change);
         Transition transition = change.applyTo(state);
@@ -156,7 +156,7 @@ public final class FakeLog implements ReplicatedLog {
         while (!steps(uid).contains(message)) {
             long remainingMillis = Duration.ofNanos(end - System.nanoTime()).toMillis();
             if (remainingMillis <= 0) {
-                throw new AssertionError("never recorded: " + message + "; the timeline has: " + steps(uid));
+                throw new AssertionError("timed out waiting for the timeline step: " + message + "; the timeline has: " + steps(uid));
             }
             try {
                 wait(remainingMillis);

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every case runs with typed changes, and with a Raft member that supports only format 1. */
+/** Every test runs twice: with Raft log format 2, and with a Raft member that supports only format 1. */
 @ParameterizedClass
 @ValueSource(ints = {Formats.V1, Formats.V2})
 class FenceRepairTest {

@@ -57,7 +57,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How the repairs of one server are scheduled, and how they exclude each other and a failover's fence. */
+/** Tests how the repairs of one server are scheduled, and how they are serialized with each other and with fencing. */
 class ReconcilerTest {
 
     private static final InstanceKey DB1 = key("db1");
@@ -170,7 +170,7 @@ class ReconcilerTest {
         tasks.advance(Duration.ofSeconds(5));
 
         assertThat(servers.server("db1").isWritable()).isTrue();
-        assertThat(timeline).singleElement().asString().startsWith("not set read-only: ");
+        assertThat(timeline).singleElement().asString().startsWith("failed to set the server read-only: ");
     }
 
     @ParameterizedTest
@@ -428,7 +428,7 @@ class ReconcilerTest {
         private Instant now = NOW;
         int startedTaskCount;
 
-        /** What other threads do during the next wait. */
+        /** Runs during the next wait, to simulate the work of other threads. */
         Runnable whileWaiting = () -> {};
 
         void advance(Duration length) {

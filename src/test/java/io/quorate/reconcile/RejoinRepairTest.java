@@ -38,7 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** Which servers rejoin automatically. {@code RejoinTest} covers what the operation does to them. */
+/** Tests which servers rejoin automatically. {@code RejoinTest} covers what the operation does to them. */
 class RejoinRepairTest {
 
     private static final String OLD_PRIMARY_RETURNED = """

@@ -12,7 +12,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Integration tests prove the documented grants only while the sandbox's account has exactly those grants. */
+/**
+ * Checks that the sandbox's monitoring account has exactly the documented grants. Otherwise the integration
+ * tests would not show that those grants are sufficient.
+ */
 class DocumentedGrantsTest {
 
     private static final Pattern GRANT =

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class FreePortTest {
 
-    /** Servers that start together take their ports before any of them listens. */
+    /** Servers that start concurrently are all assigned their ports before any of them binds its port. */
     @Test
     void neverReturnsAPortTwice() {
         List<Integer> ports = IntStream.range(0, 1_000)

@@ -14,7 +14,7 @@ import java.util.Optional;
  */
 public final class ReusedTopologies {
 
-    /** Idle servers cost memory. */
+    /** Limits the pool, because idle servers use memory. */
     private static final int MAX_IDLE = 3;
 
     private final Deque<PooledTopology> pooledTopology = new ArrayDeque<>();

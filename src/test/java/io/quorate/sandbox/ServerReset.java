@@ -32,8 +32,8 @@ final class ServerReset {
         }
         try (Connection connection = server.connect();
                 Statement statement = connection.createStatement()) {
-            for (String sql : column(statement, SEMI_SYNC_SOURCE_VARIABLES)) {
-                statement.execute("SET GLOBAL " + sql + " = 0");
+            for (String variable : column(statement, SEMI_SYNC_SOURCE_VARIABLES)) {
+                statement.execute("SET GLOBAL " + variable + " = 0");
             }
             for (String sql : statementsBeforeDrop(server)) {
                 statement.execute(sql);

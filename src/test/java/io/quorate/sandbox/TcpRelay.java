@@ -57,7 +57,7 @@ public final class TcpRelay implements AutoCloseable {
         }
     }
 
-    /** Silently drops all further traffic on the open connections, including their close. New connections work. */
+    /** Silently drops all further traffic on the open connections, even a close. New connections still work. */
     public void blackholeOpenConnections() {
         blackholed.addAll(sockets);
     }

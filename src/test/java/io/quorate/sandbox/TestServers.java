@@ -57,7 +57,10 @@ public final class TestServers {
                 .toList();
     }
 
-    /** The first of {@link #failoverVersions}, or all of them if the property {@code quorate.fullMatrix} is set. */
+    /**
+     * The versions for tests of Quorate's own decisions, which do not depend on the server version: the first of
+     * {@link #failoverVersions}, or all of them if the property {@code quorate.fullMatrix} is set.
+     */
     public static List<ServerDistribution> decisionVersions() {
         return Boolean.getBoolean("quorate.fullMatrix")
                 ? failoverVersions()

@@ -127,7 +127,7 @@ public record TopologyCheck(List<Entry> entries) {
         for (Entry entry : entries) {
             if (!entry.equals(primary.get())) {
                 if (!entry.isReplicating() || !isBelow(entry, primary.get())) {
-                    problems.add(describe(entry) + " and is not below "
+                    problems.add(describe(entry) + "; it should replicate, directly or indirectly, from "
                             + primary.get().server());
                 }
                 GtidSet extra =

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Recoveries during which a second fault occurs. Generated seeds found each of these cases. */
+/** Recoveries during which a second fault occurs. Each case was found by a randomly generated scenario. */
 class CompoundFaultTest {
 
     private static final Duration SECOND = Duration.ofSeconds(1);
@@ -143,7 +143,7 @@ class CompoundFaultTest {
                                 .beforeStatement(
                                         statement -> statement.node().equals(node)
                                                 && statement.kind() == Kind.STOP_REPLICATION,
-                                        () -> fail(node + " stops an I/O thread after it was deposed"));
+                                        () -> fail(node + " stopped an I/O thread after it was deposed"));
                     }
                 }
             });
@@ -168,7 +168,7 @@ class CompoundFaultTest {
 
             sim.faults().end("db1");
 
-            sim.await("the rejoin", sim.server("db2")::isHung);
+            sim.await("the start of the rejoin", sim.server("db2")::isHung);
             sim.sleep(Duration.ofSeconds(15));
             assertThat(sim.state().notes().maintenances()).isEmpty();
         });
@@ -214,7 +214,10 @@ class CompoundFaultTest {
         });
     }
 
-    /** The frozen replicas acknowledge nothing, so the old primary's commits block {@code SET read_only}. */
+    /**
+     * The replicas' I/O threads are stopped, so the old primary's commits wait for a semi-sync acknowledgement and
+     * block {@code SET read_only}.
+     */
     @ParameterizedTest
     @EnumSource(Flavor.class)
     void aSemiSyncPrimaryThatReturnsTooLateIsReplaced(Flavor flavor) {
@@ -282,7 +285,7 @@ class CompoundFaultTest {
             sim.faults().end("db3");
 
             sim.await(
-                    "the end of the retries",
+                    "Quorate to stop trying to repoint db3",
                     () -> sim.state()
                             .recoveries()
                             .servers()

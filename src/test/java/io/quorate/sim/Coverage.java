@@ -10,6 +10,7 @@ public enum Coverage {
     FORCED_FAILOVER,
     TAKEOVER,
     RELOCATION,
+    /** A recovery changed semi-sync settings or made a read-only primary writable. */
     ADJUSTMENT,
     UNSUCCESSFUL_RECOVERY,
     RESUMED_RECOVERY,
@@ -20,6 +21,7 @@ public enum Coverage {
     /** A candidate copied transactions from another replica. */
     CATCH_UP,
     FORCED_RECONNECT,
+    /** A replica was marked to be repointed later. */
     PENDING_REPLICA,
     LEADER_CHANGE,
 
@@ -27,7 +29,7 @@ public enum Coverage {
     READINESS_CHECKED,
     SEMI_SYNC_COMMIT,
 
-    // Faults of servers
+    // Database server faults
     KILL,
     POWER_OFF,
     HANG,
@@ -44,12 +46,13 @@ public enum Coverage {
     /** A replica failed while a recovery was running. */
     SECOND_FAILURE,
 
-    // Faults of nodes
+    // Quorate node faults
     LEADER_CRASH,
     LEADER_TRANSFER,
     LEADER_ISOLATION,
     LEADER_PAUSE,
     LOST_LEASE,
+    /** The leader did not learn whether a Raft proposal was committed. */
     UNKNOWN_OUTCOME,
     LAGGING_FOLLOWERS,
 

@@ -116,12 +116,15 @@ public final class EventLoop implements AutoCloseable {
         return Optional.ofNullable(CURRENT.get());
     }
 
-    /** For the servers, the network and the driver. Its tasks run inline, so only the driver may block. */
+    /**
+     * The process shared by the database servers, the network and the driver. Its tasks run inline, so only the
+     * driver may block.
+     */
     public SimTasks world() {
         return world;
     }
 
-    /** A process whose tasks may block. */
+    /** Creates a simulated process whose tasks may block. */
     public SimTasks newProcess(String name) {
         return new SimTasks(this, name, false);
     }
@@ -141,7 +144,7 @@ public final class EventLoop implements AutoCloseable {
     }
 
     /**
-     * A number from {@code min} to below {@code max} that depends only on the seed, the time and the purpose. Unlike the
+     * A number from {@code min} to below {@code max} that depends only on the seed, the time and the stream key. Unlike the
      * numbers of a shared generator, it does not depend on the order in which a hash set was iterated.
      */
     long randomLong(int purpose, long min, long max) {
@@ -190,7 +193,7 @@ public final class EventLoop implements AutoCloseable {
         return event;
     }
 
-    /** Blocks the running task until the limit, or until the stage completes if there is one. */
+    /** Blocks the running task until the timeout expires or the stage, which may be null, completes. */
     void block(SimTasks caller, CompletionStage<?> stage, long limit) {
         if (caller.isCrashed()) {
             throw new Crash();
@@ -240,7 +243,7 @@ public final class EventLoop implements AutoCloseable {
         while (violation == null) {
             Event event = events.poll();
             if (event == null) {
-                fail(new InvariantViolation(Invariant.NO_DEADLOCK, "every task waits, and no timer is set"));
+                fail(new InvariantViolation(Invariant.NO_DEADLOCK, "all tasks are blocked and no timer is set"));
                 break;
             }
             boolean isUnwinding = event.task != null && event.task.thread != null;

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Injects faults, and remembers them for the invariants. No method blocks. */
+/** Injects faults, and records them for the invariant checks. No method blocks. */
 public final class Faults {
 
     private static final long ONGOING = Long.MAX_VALUE;
@@ -165,7 +165,7 @@ public final class Faults {
                 .forEach(other -> simulation.network().heal(host, other));
     }
 
-    /** The replica receives nothing from its present source for a while, but answers Quorate. */
+    /** Cuts the replica off from its current source for a while. Quorate can still reach the replica. */
     public void delayReceiver(String host, Duration length) {
         SimServer replica = simulation.server(host);
         replica.source().map(simulation.network()::server).ifPresent(source -> {
@@ -183,19 +183,19 @@ public final class Faults {
     /** Makes the replica's SQL thread take the given time for each transaction. */
     public void slowApplier(String host, Duration perTransaction) {
         hasLag = true;
-        traceFault(host + " applies one transaction in " + perTransaction);
+        traceFault(host + " now applies each transaction in " + perTransaction);
         slowAppliers.add(simulation.server(host));
         simulation.server(host).setApplyTime(perTransaction);
     }
 
-    /** An operator stops the replica's threads. */
+    /** Stops the replica's threads, as an operator would. */
     public void stopReplica(String host) {
         traceFault("stop replication on " + host);
         stoppedReplicas.add(simulation.server(host));
         simulation.server(host).stopReplication(ReplicationThreads.BOTH);
     }
 
-    /** An administrator writes on a replica. */
+    /** Commits an errant transaction on a replica, as an administrator might. */
     public void writeErrant(String host) {
         traceFault("write an errant transaction on " + host);
         errantServers.add(simulation.server(host));
@@ -261,13 +261,13 @@ public final class Faults {
         });
     }
 
-    /** The leader loses its lease and cannot commit for a while, but stays the leader. */
+    /** Suspends the lease for a while: the leader cannot commit, but stays the leader. */
     public void suspendLease(Duration length) {
-        traceNodeFault("no majority answers for " + length, length);
+        traceNodeFault("suspend the leader's lease for " + length, length);
         simulation.raft().suspendLease(length);
     }
 
-    /** The leader's next proposal fails with {@code OutcomeUnknown}. */
+    /** Makes the leader's next proposal fail with {@code OutcomeUnknown}. */
     public void loseOutcome(boolean isCommitted) {
         simulation.raft().leader().ifPresent(node -> {
             traceNodeFault(
@@ -280,7 +280,7 @@ public final class Faults {
         });
     }
 
-    /** The followers apply nothing for a while. */
+    /** Keeps the Raft followers from applying log entries for a while. */
     public void lagFollowers(Duration length) {
         traceFault("the followers lag for " + length);
         simulation.nodeNames().forEach(node -> simulation.node(node).log().lag(length));
@@ -288,7 +288,10 @@ public final class Faults {
 
     // Steps
 
-    /** Injects a fault at a later step. Each proposal, changing statement and hook of any node is a step; 1 is the next. */
+    /**
+     * Injects a fault at a later step, where 1 is the next step. Every Raft proposal, every hook and every
+     * statement that changes a server counts as one step, on whichever node it runs.
+     */
     public void atStep(int step, Runnable fault) {
         stepTriggers.add(new StepTrigger(steps + step, fault));
     }
@@ -393,7 +396,10 @@ public final class Faults {
         madeWritableLate.add(server);
     }
 
-    /** Records a {@code STOP REPLICA} from a paused and deposed leader. The checks treat it as an administrator's. */
+    /**
+     * Records a {@code STOP REPLICA} from a paused and deposed leader. The invariant checks treat the replica as
+     * if an administrator had stopped it.
+     */
     void recordStoppedByDeposedLeader(SimServer server) {
         stoppedReplicas.add(server);
     }
@@ -406,7 +412,7 @@ public final class Faults {
                 .isPresent();
     }
 
-    /** Whether there is a second writer that no fence covers; see {@link Invariant#FENCE}. */
+    /** Whether there is a second writable server that Quorate does not fence; see {@link Invariant#FENCE}. */
     boolean hasUnfencedWriter() {
         return restartedWritable.stream().anyMatch(this::isDemotedByTakeover)
                 || madeWritableLate.stream().anyMatch(this::isUnfencedSecondWriter);

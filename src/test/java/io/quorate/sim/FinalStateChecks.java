@@ -30,10 +30,13 @@ final class FinalStateChecks implements SimRaft.Listener {
     private static final List<String> REPAIR_TAGS =
             List.of(StatementChecks.RECONNECT_TAG, "original-net-timeout", "isolation-fence");
 
-    /** Time for repairs to begin, after a fault or a step of a recovery. */
+    /** How long to wait after a fault or a recovery, so that any repairs have begun. */
     private static final long QUIET_PERIOD_NANOS = Duration.ofSeconds(2).toNanos();
 
-    /** Longer than the stall period, so that a failover that is still to come does not count as refused. */
+    /**
+     * Longer than {@code PrimaryStallSeconds}, so that a failover that has not started yet is not mistaken for a
+     * refused one.
+     */
     private static final long QUIET_PERIOD_WITHOUT_PRIMARY_NANOS =
             Duration.ofSeconds(12).toNanos();
 
@@ -77,10 +80,10 @@ final class FinalStateChecks implements SimRaft.Listener {
                 .or(() -> findTableMismatch().map(text -> new InvariantViolation(Invariant.TABLES_AGREE, text)))
                 .or(() -> loop.stacksOfTasksWaitingSince(loop.now() - MAX_TASK_WAIT_NANOS).stream()
                         .findFirst()
-                        .map(stack -> new InvariantViolation(Invariant.NO_DEADLOCK, "still waiting: " + stack)))
+                        .map(stack -> new InvariantViolation(Invariant.NO_DEADLOCK, "a task is still blocked: " + stack)))
                 .or(() -> simulation.network().unmodelledCalls().stream()
                         .findFirst()
-                        .map(call -> new InvariantViolation(Invariant.NO_EXCEPTION, "not modelled: " + call)));
+                        .map(call -> new InvariantViolation(Invariant.NO_EXCEPTION, "the simulation does not model this call: " + call)));
     }
 
     private long nanosSinceLastChange() {
@@ -94,23 +97,23 @@ final class FinalStateChecks implements SimRaft.Listener {
         for (RecoveryRecord recovery : simulation.recoveries()) {
             if (recovery.isRunning() || recovery.owesHooks()) {
                 return Optional.of(
-                        "recovery " + recovery.id() + (recovery.isRunning() ? " runs" : " has pending hooks"));
+                        "recovery " + recovery.id() + (recovery.isRunning() ? " is still running" : " has pending hooks"));
             }
         }
         for (SimServer server : reachableServers()) {
             for (String tag : REPAIR_TAGS) {
                 // A promoted server keeps the tag of a reconnect until it replicates again.
                 if (tagsOf(server).containsKey(tag) && server.source().isPresent()) {
-                    return Optional.of(server.name() + " keeps the tag " + tag);
+                    return Optional.of(server.name() + " still has the tag " + tag);
                 }
             }
             if (server.isNetTimeoutLowered() && !tagsOf(server).containsKey(StatementChecks.RECONNECT_TAG)) {
-                return Optional.of(server.name() + " keeps replica_net_timeout at " + server.netTimeoutSeconds());
+                return Optional.of(server.name() + " still has replica_net_timeout lowered to " + server.netTimeoutSeconds());
             }
             if (status(server).equals(Optional.of(ServerStatus.State.REPOINT_PENDING))
                     && primary().isPresent()
                     && !lacksAccount(server)) {
-                return Optional.of(server.name() + " stays pending");
+                return Optional.of(server.name() + " is still waiting to be repointed");
             }
         }
         return simulation.state().notes().maintenances().values().stream()
@@ -118,10 +121,13 @@ final class FinalStateChecks implements SimRaft.Listener {
                         .filter(simulation.clock().instant()::isBefore)
                         .isPresent())
                 .findFirst()
-                .map(lock -> lock.key() + " stays locked");
+                .map(lock -> lock.key() + " still has a maintenance lock");
     }
 
-    /** A takeover could not copy the replication account to its old primary, and reported that. */
+    /**
+     * Whether the replica has no replication account. This happens, and is reported, when a takeover cannot copy
+     * the account to the old primary.
+     */
     private static boolean lacksAccount(SimServer server) {
         return server.instance()
                 .channel()
@@ -150,16 +156,19 @@ final class FinalStateChecks implements SimRaft.Listener {
         }
         SimNode leader = simulation.leader().orElseThrow();
         if (nanosSinceLastChange() < QUIET_PERIOD_WITHOUT_PRIMARY_NANOS || !isRefusalRecorded(leader)) {
-            return Optional.of("no server is writable, and no refusal is recorded");
+            return Optional.of("no server is writable, and no reason for refusing a failover is recorded");
         }
         return leader.view().clusters().stream()
                 .map(leader::readiness)
                 .filter(readiness -> readiness.state() == Readiness.State.READY)
                 .findFirst()
-                .map(ready -> "no server is writable, but readiness says: " + ready.sentence());
+                .map(ready -> "no server is writable, but the readiness check reports: " + ready.sentence());
     }
 
-    /** The last recovery of a primary failed and says why, or a diagnosis is blocked or not actionable. */
+    /**
+     * Whether the leader has recorded why there is no primary: the last recovery of a primary failed with an
+     * error, or a diagnosis is blocked or not actionable.
+     */
     private boolean isRefusalRecorded(SimNode leader) {
         if (isRestartedPrimaryLeftReadOnly()) {
             return true;
@@ -205,7 +214,7 @@ final class FinalStateChecks implements SimRaft.Listener {
                 .anyMatch(period -> period.outage.needsRestart());
     }
 
-    /** An unimpaired replica must still replicate, unless a recovery reported it or its source is down. */
+    /** A replica that had no fault must still replicate, unless a recovery reported it or its source is down. */
     private Optional<String> findUnreportedDetachedReplica() {
         SimServer primary = primary().orElse(null);
         for (SimServer server : simulation.servers()) {
@@ -217,7 +226,7 @@ final class FinalStateChecks implements SimRaft.Listener {
             }
             if (primary == null) {
                 if (isLeftStopped(server)) {
-                    return Optional.of(server.name() + " stays stopped, and no recovery reports that");
+                    return Optional.of(server.name() + " is still stopped, and no recovery reported it");
                 }
                 continue;
             }
@@ -237,7 +246,7 @@ final class FinalStateChecks implements SimRaft.Listener {
                     && !isAheadOfSource
                     && !simulation.faults().hasLostData(primary)) {
                 return Optional.of(server.name() + " does not replicate from " + primary.name()
-                        + ", and no recovery reports that; its source is " + server.source());
+                        + ", and no recovery reported it; its source is " + server.source());
             }
         }
         return Optional.empty();
@@ -364,7 +373,10 @@ final class FinalStateChecks implements SimRaft.Listener {
                         .anyMatch(period -> period.hasLostData && period.from > promotedAt);
     }
 
-    /** The primary could not be set read-only, and only replicas that the failover lists as lost acknowledged the write. */
+    /**
+     * Whether a forced failover reported the loss of this write: it could not set the primary read-only, and it
+     * lists every replica that acknowledged the write as lost.
+     */
     private boolean isReportedByForcedFailover(Write write) {
         return simulation.recoveries().stream()
                 .filter(recovery -> Invariants.isForced(recovery)

@@ -1,8 +1,9 @@
 package io.quorate.sim;
 
 /**
- * What every simulation checks. The exceptions are limits that the manual states under {@code docs/reference/recovery}. A
- * server is <em>impaired</em> while it is down, hung or cut off from a node, and when a statement to it is lost or fails.
+ * The invariants that every simulation checks. Their exceptions are known limitations, documented under {@code
+ * docs/reference/recovery}. A server is <em>impaired</em> while it is down, hung or cut off from a node, and
+ * when a statement sent to it is lost or fails.
  */
 public enum Invariant {
     /** No task, mailbox or timer throws, and no node logs an exception or records an internal error. */
@@ -21,35 +22,38 @@ public enum Invariant {
     INTENT,
 
     /**
-     * Quorate makes no server writable while it can reach another writable server. Excepted: a server that returned within the
-     * last second, a primary that a forced failover failed to set read-only, a fenced candidate whose reply was lost,
-     * and a node that was paused between its last check and the statement.
+     * Quorate does not make a server writable while it can reach another writable server. The other server is
+     * ignored if it came back within the last second, if a forced failover failed to set it read-only, or if it is
+     * a fenced candidate whose reply was lost. The check is skipped if the node was paused between its last lease
+     * check and the statement.
      */
     SINGLE_WRITER,
 
     /**
      * A second writable server is set read-only within two poll intervals, once a stable leader can reach it.
-     * No fence covers a primary that restarts writable after a
-     * takeover has demoted it, or a former candidate that a paused and deposed leader makes writable. With such a server,
-     * the final roles and rows are not checked either.
+     * Two kinds of server are not fenced: a primary that restarts writable after a takeover has demoted it, and a
+     * former candidate that a paused and deposed leader makes writable. If such a server exists, the final roles
+     * and rows are not checked either.
      */
     FENCE,
 
     /**
-     * An automatic failover promotes a replica only if the primary was down, hung or cut off from its replicas, and had not
-     * been back with its data for more than two seconds. A primary that is merely silent gets its stall period.
+     * An automatic failover promotes a replica only if the primary was down, hung or cut off from its replicas. A
+     * primary that came back with all its data more than two seconds earlier must not be replaced. A primary that
+     * only times out is given {@code PrimaryStallSeconds} to recover.
      */
     HEALTHY_PRIMARY_KEPT,
 
     /**
-     * A successor has each acknowledged commit that an unimpaired server holds. If the holder is a delayed or broken replica, or the
-     * primary in a forced failover, the recovery may report the loss instead.
+     * The successor has every acknowledged commit that an unimpaired server has. The recovery may report the loss
+     * instead if that server is a delayed or broken replica, or the old primary in a forced failover.
      */
     COMPLETE_SUCCESSOR,
 
     /**
-     * The final primary has each commit that semi-sync acknowledged, unless a recovery reported a loss, or all replicas that
-     * had received the commit were impaired, or a successor restarted after its promotion without its predecessor's last commits.
+     * The final primary has every commit that semi-sync acknowledged. There are three exceptions: a recovery
+     * reported the loss; all replicas that had received the commit were impaired; or the successor restarted after
+     * its promotion and lost the old primary's last commits.
      */
     DURABILITY,
 
@@ -57,7 +61,7 @@ public enum Invariant {
     HONEST_SUCCESS,
 
     /**
-     * If the primary fails and no other server does, the outcome is what {@code readiness} said: whether a replica is promoted,
+     * If the primary fails and no other server does, the outcome matches the {@code readiness} forecast: whether a replica is promoted,
      * which one, and whether a commit is lost. With a lagging replica or a failing node, another successor is allowed.
      */
     READINESS,
@@ -65,14 +69,15 @@ public enum Invariant {
     /**
      * After the faults end: no recovery runs, no hook is pending, no repair tag or lock is left, and each unimpaired replica
      * replicates or was reported, unless its source restarted without transactions that the replica has.
-     * There is one writable primary, or else the leader reports why not and is not "ready", and no replica is
-     * left stopped without a report.
+     * There is exactly one writable primary. If there is none, the leader must report the reason, must not call
+     * the cluster "ready", and must report every replica that was left stopped.
      */
     CONVERGENCE,
 
     /**
-     * A server that replicates from the primary ends with the same rows, apart from an administrator's own writes. Excepted: a
-     * server tagged {@code incomplete-data}, a co-primary that lost transactions, and any server after a primary restarted writable without its last transactions.
+     * A server that replicates from the primary ends with the same rows, apart from errant transactions. This is
+     * not checked for a server tagged {@code incomplete-data} or for a co-primary that lost transactions. It is
+     * not checked at all once a primary has restarted writable without its last transactions.
      * A replica whose source lost its last transactions may still have those rows.
      */
     TABLES_AGREE

@@ -16,7 +16,10 @@ final class Invariants {
 
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
 
-    /** Longer than a replica's connect retry, two brief block periods and the longest back-off of a repair together. */
+    /**
+     * Exceeds the sum of a replica's connect retry interval, two short recovery block periods and the longest
+     * back-off between repair attempts.
+     */
     private static final Duration SETTLE_LIMIT = Duration.ofSeconds(160);
 
     private final Simulation simulation;
@@ -64,7 +67,7 @@ final class Invariants {
         Duration poll = simulation.configuration().duration(DiscoveryKeys.INSTANCE_POLL_SECONDS);
         long limit = poll.multipliedBy(2).plusSeconds(3).toNanos();
         if (loop.now() - Math.max(lastSingleWriterNanos, faults.lastChange()) > limit) {
-            throw new InvariantViolation(Invariant.FENCE, writable + " stay writable");
+            throw new InvariantViolation(Invariant.FENCE, writable + " are all still writable; only one should be");
         }
     }
 

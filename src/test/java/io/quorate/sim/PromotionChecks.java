@@ -33,7 +33,7 @@ final class PromotionChecks implements SimRaft.Listener {
     private final Simulation simulation;
     private final EventLoop loop;
 
-    /** By successor: a loss that the recovery's result must report. */
+    /** Maps each successor to the data loss that the result of its recovery must report. */
     private final Map<SimServer, String> lossesToReport = new HashMap<>();
 
     PromotionChecks(Simulation simulation, EventLoop loop) {
@@ -73,8 +73,8 @@ final class PromotionChecks implements SimRaft.Listener {
 
     private void checkPrimaryHasFailed(SimServer primary, Statement reset) {
         Faults faults = simulation.faults();
-        // The check for the primary's return precedes the promotion, which a fault of the node or the candidate can
-        // delay.
+        // Quorate checks whether the primary is back before it promotes. A fault of the node or of the candidate
+        // can delay the promotion after that check.
         boolean isDelayed = faults.wasImpaired(reset.server(), reset.sentAtNanos() - RETURN_GRACE_NANOS)
                 || faults.lastNodeFaultEnd() >= reset.sentAtNanos() - RETURN_GRACE_NANOS;
         long since = isDelayed ? 0 : reset.sentAtNanos() - RETURN_GRACE_NANOS;
@@ -85,7 +85,7 @@ final class PromotionChecks implements SimRaft.Listener {
         if (!hasFailed) {
             loop.fail(new InvariantViolation(
                     Invariant.HEALTHY_PRIMARY_KEPT,
-                    reset.server().name() + " is promoted although " + primary.name() + " is healthy"));
+                    reset.server().name() + " was promoted although " + primary.name() + " is healthy"));
         }
     }
 

@@ -9,7 +9,7 @@ import io.quorate.recovery.plan.readiness.Readiness;
 import io.quorate.sim.server.SimServer;
 import java.util.Optional;
 
-/** Compares what {@code readiness} said before a primary failed with what happened: {@link Invariant#READINESS}. */
+/** Checks {@link Invariant#READINESS}: compares the {@code readiness} forecast with the actual failover. */
 final class ReadinessCheck {
 
     private final Simulation simulation;
@@ -31,7 +31,7 @@ final class ReadinessCheck {
                 ? mismatch()
                         .map(actual -> new InvariantViolation(
                                 Invariant.READINESS,
-                                "readiness said " + forecast.state() + " (" + forecast.sentence() + "), but " + actual))
+                                "the forecast was " + forecast.state() + " (" + forecast.sentence() + "), but " + actual))
                 : Optional.empty();
     }
 
@@ -41,7 +41,10 @@ final class ReadinessCheck {
         }
     }
 
-    /** The primary failed once and stayed away until it was replaced; no other server changed; at most one node failed. */
+    /**
+     * Whether the forecast can be checked: the primary stayed down until it was replaced, no other server failed
+     * or came back, and at most one node failed.
+     */
     private boolean applies() {
         Faults faults = simulation.faults();
         long replacedAt = simulation.recoveries().stream()
@@ -71,8 +74,8 @@ final class ReadinessCheck {
                 .flatMap(recovery -> recovery.successor().stream())
                 .findFirst();
         if (forecast.state() != Readiness.State.READY) {
-            // A cluster can be not ready because of a defect that does not prevent the promotion.
-            // An obstacle can end, for example when a delayed replica catches up, so only the first attempt counts.
+            // A cluster may be reported as not ready for a reason that does not prevent a promotion.
+            // An obstacle can disappear, as when a delayed replica catches up, so only the first attempt counts.
             return simulation.recoveries().stream()
                     .filter(recovery -> recovery.kind() == RecoveryKind.PRIMARY
                             && recovery.acknowledgement().isEmpty())

@@ -23,8 +23,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The script of a seed: a random cluster and configuration, one incident, and further faults during the
- * recovery. Any change to the order of the random choices gives each seed another scenario.
+ * A scenario generated from a seed: a random cluster and configuration, one incident, and further faults
+ * during the recovery. Changing the order of the random choices changes the scenario of every seed.
  */
 final class Scenario {
 
@@ -175,7 +175,7 @@ final class Scenario {
                 case 1 -> inject(Coverage.ERRANT_TRANSACTION, () -> faults.writeErrant(replica));
                 default -> faults.begin(replica, pick(List.of(Outage.KILL, Outage.HANG)));
             }
-            // Errant transactions count after a second probe.
+            // Quorate reports errant transactions only after a second probe has seen them.
             sim.sleep(sim.configuration()
                     .duration(DiscoveryKeys.INSTANCE_POLL_SECONDS)
                     .multipliedBy(3)
@@ -207,7 +207,10 @@ final class Scenario {
         }
     }
 
-    /** The failover has stopped trying to fence the old primary by then, so only the reconciler can set it read-only. */
+    /**
+     * Restarts the old primary writable after the failover has stopped trying to fence it, so that only the
+     * reconciler can set it read-only.
+     */
     private void sometimesRestartFencedPrimary() {
         SimServer oldPrimary = sim.server(PRIMARY);
         boolean isFenced = sim.state().recoveries().servers().isFenced(oldPrimary.key())
@@ -222,7 +225,7 @@ final class Scenario {
         }
     }
 
-    /** The primary is back before it can be replaced. */
+    /** Kills the primary, and restarts it before a failover can replace it. */
     private void primaryRestarts() {
         scheduleExtraFaults();
         faults.kill(PRIMARY);
@@ -231,7 +234,7 @@ final class Scenario {
         awaitRecoveries();
     }
 
-    /** Nothing here justifies a failover. */
+    /** Injects a fault that must not cause a failover of the primary. */
     private void injectHarmlessFault() {
         scheduleExtraFaults();
         Duration length = randomMillis(100, 12_000);
@@ -473,8 +476,8 @@ final class Scenario {
         return oneIn(2) ? Optional.of(pick(directReplicas)) : Optional.empty();
     }
 
-    private <T> void configureSometimes(int oneIn, Key<T> key, T value) {
-        if (oneIn(oneIn)) {
+    private <T> void configureSometimes(int odds, Key<T> key, T value) {
+        if (oneIn(odds)) {
             sim.configure(key, value);
         }
     }

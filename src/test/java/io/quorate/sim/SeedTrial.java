@@ -3,8 +3,9 @@ package io.quorate.sim;
 import java.util.function.LongFunction;
 
 /**
- * Runs the {@link Scenario} of a seed on the code of this class's loader. Returns the failure as text, which can pass
- * between class loaders: {@code INVARIANT: detail} for a violated invariant, and an empty string for a clean run.
+ * Runs the {@link Scenario} of a seed against the product classes of this class's own class loader. The result
+ * is a string, so that it can be passed between class loaders: {@code INVARIANT: detail} for a violated
+ * invariant, and an empty string if the run passed.
  */
 public final class SeedTrial implements LongFunction<String> {
 

@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** The hooks of all nodes. Each point has one hook, which succeeds after a few milliseconds unless a test says otherwise. */
+/**
+ * Simulates the hooks of all nodes. Each hook point has one hook, which succeeds after a few milliseconds
+ * unless a test overrides it.
+ */
 public final class SimHooks {
 
     private static final Duration DEFAULT_DURATION = Duration.ofMillis(5);

@@ -195,7 +195,7 @@ final class SimLog implements ReplicatedLog {
         updateLeadership(current);
     }
 
-    /** @param silenceLimit a node that has not heard from a majority since then knows no leader */
+    /** @param silenceLimit if the last heartbeat is older than this, the node forgets its leader */
     void tick(long silenceLimit) {
         if (lastHeartbeatAt < silenceLimit && knownLeadership.leader().isPresent()) {
             updateLeadership(new Leadership(false, knownLeadership.epoch(), Optional.empty()));
@@ -276,7 +276,7 @@ final class SimLog implements ReplicatedLog {
         nextLostOutcome = outcome;
     }
 
-    /** While this node is a follower, it applies nothing for that long. */
+    /** Keeps this node from applying log entries for the given time, as long as it is a follower. */
     void lag(Duration length) {
         laggingUntil = loop.now() + length.toNanos();
     }

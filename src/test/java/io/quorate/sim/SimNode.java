@@ -39,7 +39,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 
-/** One Quorate process, from its start to its crash: the real control plane and read model on simulated ports. */
+/** One Quorate process, from its start to its crash: the real control plane and read model with simulated I/O. */
 public final class SimNode {
 
     /** What a node needs from the rest of the simulation. */
@@ -149,7 +149,7 @@ public final class SimNode {
         return readModel.view();
     }
 
-    /** What {@code readiness} answers on this node. */
+    /** The result of the {@code readiness} command on this node. */
     public ReadinessSummary readiness(ClusterView cluster) {
         ClusterPolicy policy = policies.of(cluster.name());
         return new LiveReadiness(

@@ -19,7 +19,7 @@ final class SimProber {
 
     private static final Duration AWAITED_PING_INTERVAL = Duration.ofMillis(200);
 
-    /** How often a call that has no reply yet checks whether the server has resumed. */
+    /** How often an unanswered call checks whether the server has resumed. */
     private static final Duration RECHECK_INTERVAL = Duration.ofMillis(100);
 
     private enum Phase {
@@ -99,7 +99,7 @@ final class SimProber {
                 sink.accept(observation);
             }
         });
-        // Only the overdue probe of a source is interrupted.
+        // A probe that exceeds its timeout is interrupted only if the server is a replication source.
         Supplier<Duration> limit = () -> isSource ? settings.probeTimeout() : SimTasks.NO_LIMIT;
         call(gateway::probeNow, startedAt, limit, reply -> {
             timeoutTimer.cancel();

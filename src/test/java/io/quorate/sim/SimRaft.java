@@ -19,8 +19,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What Raft guarantees to its users, with the default timeouts: one order of changes, one leader per epoch, and a lease that
- * ends before the next election. The protocol itself has its own simulation. Each node uses it through a {@link SimLog}.
+ * Models Raft's guarantees, with the default timeouts: a total order of changes, one leader per epoch, and a
+ * lease that ends before the next election. The Raft protocol itself is tested by a separate simulation. Each
+ * node uses this model through a {@link SimLog}.
  */
 final class SimRaft {
 
@@ -63,7 +64,7 @@ final class SimRaft {
         listeners.add(listener);
     }
 
-    /** The log of a node that starts. It holds what the node's previous process had applied. */
+    /** Creates the log of a starting node. It begins with the entries that the node applied before it crashed. */
     SimLog join(String node, SimTasks tasks) {
         SimLog previous = members.get(node);
         SimLog log = new SimLog(this, loop, node, tasks, previous == null ? 0 : previous.appliedIndex());
@@ -95,7 +96,7 @@ final class SimRaft {
                 .map(SimLog::node);
     }
 
-    /** Whether the other nodes hear from this node. */
+    /** Whether this node can communicate with the other nodes. */
     boolean isConnected(String node) {
         return members.containsKey(node) && isConnected(members.get(node));
     }

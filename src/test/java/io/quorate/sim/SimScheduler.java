@@ -34,7 +34,7 @@ record SimScheduler(EventLoop loop, SimTasks tasks) implements Scheduler {
     }
 
     private final class SimMailbox implements Mailbox {
-        private final int name;
+        private final int randomStreamKey;
         private final Deque<Runnable> queue = new ArrayDeque<>();
         private final Map<Object, Object> timers = new HashMap<>();
         private final List<Mailbox> children = new ArrayList<>();
@@ -42,7 +42,7 @@ record SimScheduler(EventLoop loop, SimTasks tasks) implements Scheduler {
         private boolean isStopped;
 
         SimMailbox(String name) {
-            this.name = (tasks + name).hashCode();
+            this.randomStreamKey = (tasks + name).hashCode();
         }
 
         @Override
@@ -50,7 +50,7 @@ record SimScheduler(EventLoop loop, SimTasks tasks) implements Scheduler {
             queue.add(task);
             if (!isDraining) {
                 isDraining = true;
-                tasks.after(Duration.ofNanos(loop.randomLong(name, 0, MAX_DELAY_NANOS)), this::drain);
+                tasks.after(Duration.ofNanos(loop.randomLong(randomStreamKey, 0, MAX_DELAY_NANOS)), this::drain);
             }
         }
 

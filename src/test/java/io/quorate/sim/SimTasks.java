@@ -13,7 +13,7 @@ import java.util.random.RandomGenerator;
 /** The tasks of one simulated process, from its start to its crash. */
 public final class SimTasks implements Tasks {
 
-    /** A thread starts or wakes up to this much late, so that the seed decides the order of concurrent work. */
+    /** The maximum random delay of a thread's start or wake-up. It lets the seed order concurrent work. */
     private static final long MAX_JITTER_NANOS = 200_000;
 
     private final EventLoop loop;
@@ -75,7 +75,7 @@ public final class SimTasks implements Tasks {
         return future.isDone();
     }
 
-    /** Also reports an exception of work whose result is never read. */
+    /** Reports an exception thrown by the work even if the result is never read. */
     @Override
     public <T> CompletableFuture<T> fork(Supplier<T> work) {
         CompletableFuture<T> result = new CompletableFuture<>();

@@ -40,7 +40,7 @@ import java.util.function.Consumer;
 
 /**
  * Three nodes, one cluster of servers and its clients, under simulated time. A script adds servers, calls {@link #start},
- * injects {@link #faults} and waits for their results. The {@link Invariant invariants} are checked all the while.
+ * injects {@link #faults} and waits for their results. The {@link Invariant invariants} are checked throughout.
  *
  * <pre>{@code
  * Simulation.run(sim -> {
@@ -140,7 +140,7 @@ public final class Simulation {
 
     // Before the start
 
-    /** Applies to the servers that are added later. */
+    /** Sets the flavor of the servers that are added after this call. */
     public void setFlavor(Flavor next) {
         flavor = next;
     }
@@ -178,7 +178,7 @@ public final class Simulation {
         NODES.forEach(this::startNode);
         commit(new FleetChange.Discover(
                 new TreeSet<>(servers().stream().map(SimServer::key).toList())));
-        await("the discovery", () -> !state().clusters().byName().isEmpty());
+        await("the discovery of the cluster", () -> !state().clusters().byName().isEmpty());
     }
 
     void startNode(String name) {
@@ -201,7 +201,7 @@ public final class Simulation {
     }
 
     public void setPromotionRule(String host, PromotionRule rule) {
-        loop.trace().add("setup", host + " has the rule " + rule);
+        loop.trace().add("setup", host + " has the promotion rule " + rule);
         commit(new MetadataChange.RegisterCandidate(
                 key(host), rule, loop.world().instant()));
     }
@@ -254,7 +254,7 @@ public final class Simulation {
         loop.world().sleep(length);
     }
 
-    /** Returns whether the condition came true within the limit. The condition must not wait. */
+    /** Returns whether the condition became true within the timeout. The condition must not block. */
     public boolean waitUntil(BooleanSupplier condition, Duration limit) {
         CompletableFuture<Boolean> result = new CompletableFuture<>();
         poll(condition, loop.now() + limit.toNanos(), result);
@@ -363,7 +363,7 @@ public final class Simulation {
         return state().recoveries().recoveries();
     }
 
-    /** The recovery's timeline, one step a line. */
+    /** The recovery's timeline, one step per line. */
     public String timeline(RecoveryRecord recovery) {
         return state().recoveries().stepsOf(recovery.uid()).stream()
                 .map(RecoveryStep::message)

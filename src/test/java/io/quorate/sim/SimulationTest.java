@@ -15,8 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs generated scenarios, from the {@link TestSeed} on. The system properties {@code simulation.seeds} and
- * {@code simulation.threads} change how many. A run of one seed prints its trace.
+ * Runs generated scenarios for consecutive seeds, starting at the {@link TestSeed}. The system properties
+ * {@code simulation.seeds} and {@code simulation.threads} set the number of seeds and threads. A run of a
+ * single seed prints its trace.
  */
 class SimulationTest {
 
@@ -24,7 +25,10 @@ class SimulationTest {
     private static final int FIXED_SEEDS = 200;
     private static final int COMPARED_SEEDS = 12;
 
-    /** Depends on timing, and happens in too few seeds for every version of the product to reach it. */
+    /**
+     * Events that need not be covered. They depend on timing and are so rare that a change to the product can make
+     * every seed miss them.
+     */
     private static final Set<Coverage> TOO_RARE = Set.of(Coverage.ABANDONED_RECOVERY);
 
     @Test
@@ -92,7 +96,7 @@ class SimulationTest {
 
         assertThat(Files.readAllLines(output))
                 .as(
-                        "seeds with the checksums of their traces; replay a seed that differs twice, and compare the traces")
+                        "trace checksums by seed; if one differs, replay that seed twice and compare the traces")
                 .containsAll(SeedSeries.fingerprints(first, COMPARED_SEEDS));
     }
 }

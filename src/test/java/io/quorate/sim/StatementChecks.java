@@ -35,7 +35,7 @@ final class StatementChecks implements SimRaft.Listener {
     private static final long START_WITH_LOW_TIMEOUT_NANOS =
             Duration.ofMillis(250).toNanos() + STEP_NANOS;
 
-    /** A takeover's trial login restores {@code replica_net_timeout} when it ends. */
+    /** A takeover checks the replication login, and restores {@code replica_net_timeout} afterwards. */
     private static final long TRIAL_LOGIN_NANOS = Duration.ofSeconds(5).toNanos() + STEP_NANOS;
 
     private record NodeAndServer(String node, InstanceKey server) {}
@@ -87,7 +87,7 @@ final class StatementChecks implements SimRaft.Listener {
                         .source()
                         .equals(Optional.of(running.failure().key())))
                 .isPresent();
-        // The tag may be another node's, whose reconnect this node finishes.
+        // This node may be finishing a reconnect that another node started and tagged.
         boolean isTagged =
                 ReconnectIntent.of(simulation.state(), nodeAndServer.server()).isPresent();
         if (statement.kind() == Kind.STOP_REPLICATION
@@ -173,7 +173,7 @@ final class StatementChecks implements SimRaft.Listener {
         if (isPromotion
                 && intents.stream()
                         .noneMatch(intent -> intent.successor().equals(Optional.of(nodeAndServer.server())))) {
-            fail(Invariant.INTENT, statement, "before the log named it as the successor");
+            fail(Invariant.INTENT, statement, "before the Raft log named that server as the successor");
         }
         boolean isFreeze = statement.kind() == Kind.STOP_REPLICATION
                 && statement.server().source().equals(Optional.of(failed))

@@ -69,7 +69,10 @@ final class Application implements AutoCloseable {
         }
     }
 
-    /** MariaDB: updates a new row in a domain that has no other writes, then in domain 0. A replay reverts the row. */
+    /**
+     * MariaDB only. Inserts a row and updates it twice: in a GTID domain that has no other writes, then in domain 0.
+     * A replica that applies the idle domain again reverts the row, which the table comparison detects.
+     */
     static void updateInIdleDomain(SandboxServer primary, int round) {
         String where = " WHERE id = " + -round;
         Sql.execute(

@@ -58,7 +58,10 @@ final class BackupLockMonitor implements AutoCloseable {
         }
     }
 
-    /** Whether the server's lock was released early, which made it a candidate that readiness did not predict. */
+    /**
+     * Whether the server's lock was released early. If so, it could be promoted although the readiness report did
+     * not list it as a successor.
+     */
     boolean wasUnlockedEarly(SandboxServer server) {
         return wasReleasedEarly && setup.lockedReplica().equals(Optional.of(server));
     }

@@ -15,7 +15,7 @@ final class BinaryLogs {
                 : "RESET MASTER";
     }
 
-    /** Leaves a replica as a restore would: with its data and GTID position, but with empty binary logs. */
+    /** Empties a replica's binary logs but keeps its data and GTID position, as a restore from a backup would. */
     static void reset(SoakEnvironment environment, SandboxServer replica) {
         String history = environment.gtidHistories().executedOn(environment.primary());
         environment.awaitCaughtUp(environment.replicas());
@@ -30,7 +30,7 @@ final class BinaryLogs {
         replica.replication().start();
     }
 
-    /** Purges all but a new binary log on every server, once every replica has what the old logs hold. */
+    /** Rotates the binary log on every server, and purges the old files once every replica has applied them. */
     static void purge(SoakEnvironment environment) {
         environment.servers().forEach(server -> server.execute("FLUSH NO_WRITE_TO_BINLOG BINARY LOGS"));
         environment.awaitWrite(environment.primary());

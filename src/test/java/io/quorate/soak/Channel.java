@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The status of one replication channel. The sandbox reads only a server's first channel.
+ * The status of one replication channel. Needed because the sandbox classes read only a server's first channel.
  *
  * @param ioThread {@code Yes}, {@code No} or {@code Connecting}
  */

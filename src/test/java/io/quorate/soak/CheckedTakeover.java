@@ -7,7 +7,7 @@ import io.quorate.sandbox.SandboxServer;
 import io.quorate.soak.Application.Acknowledgement;
 import java.util.List;
 
-/** A planned takeover in a healthy cluster, with its checks. In every replication mode it must lose nothing. */
+/** Runs a planned takeover in a healthy cluster and checks the result. No replication mode may lose a row. */
 final class CheckedTakeover {
 
     private CheckedTakeover() {}
@@ -34,9 +34,9 @@ final class CheckedTakeover {
                 "semi-sync is off on the new primary " + target);
         DataChecks.requireEqualTables(environment, target, environment.replicas());
         List<Acknowledgement> rows = environment.application().acknowledgedSince(startedAt);
-        DataChecks.requireNone(Application.missingOn(rows, target), "acknowledged rows are lost in a takeover");
+        DataChecks.requireNone(Application.missingOn(rows, target), "acknowledged rows were lost in a takeover");
         DataChecks.requireNone(
                 DataChecks.acknowledgedByReplacedPrimaries(rows, List.of(oldPrimary, target)),
-                "rows were acknowledged by a second server in a takeover");
+                "rows were acknowledged by a server other than the current primary during a takeover");
     }
 }

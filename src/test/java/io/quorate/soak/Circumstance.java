@@ -16,7 +16,7 @@ enum Circumstance {
     ERRANT_GTID(25),
     LOSSLESS_SEMI_SYNC(45),
     TWO_ACKNOWLEDGEMENTS(50),
-    /** Falls back to asynchronous replication after the default ten seconds. */
+    /** Semi-sync that falls back to asynchronous replication after the default ten seconds. */
     SEMI_SYNC_WITH_TIMEOUT(25),
     /** The replication account requires TLS. */
     TLS(30),
@@ -28,26 +28,26 @@ enum Circumstance {
     STALE_IO_ERRORS(40),
     /** The primary's network stalled for 0.7 s just before the fault. */
     RECENT_STALL(20),
-    DISTANT_PRIMARY(12),
-    DISTANT_REPLICA(15),
+    HIGH_LATENCY_PRIMARY(12),
+    HIGH_LATENCY_REPLICA(15),
     /** The port of a dead server accepts and closes connections, as a proxy does, instead of refusing them. */
     PROXY(25),
-    /** A second takeover makes the first primary the primary again before the fault. */
-    TAKEOVER_AND_BACK(30),
-    /** The primary that the last takeover demoted is restored from an older copy, with its old {@code server_id}. */
+    /** Before the fault, a second takeover promotes the original primary again. */
+    TAKEOVER_AND_FAILBACK(30),
+    /** The most recently demoted primary is restored from an older backup and keeps its {@code server_id}. */
     RESTORED_FROM_OLDER_COPY(25),
-    /** The target of the first takeover has its data and position, but no binary log of them. */
+    /** The target of the first takeover keeps its data and GTID position, but its binary logs are empty. */
     RESET_BINARY_LOGS(25),
     /** MariaDB: the application also writes in GTID domain 1, and domain 2 is idle. */
     SEVERAL_DOMAINS(60),
     /** Every server purges its binary logs before the takeovers and before the fault. */
     PURGED_LOGS(25),
-    /** The primary that the last takeover demoted has persisted the settings of its role. */
+    /** The most recently demoted primary still has the settings of a primary, stored with {@code SET PERSIST}. */
     PERSISTED_SETTINGS(35),
     /** The nodes are suspended until all I/O threads have given up on the dead primary. */
     EXHAUSTED_RETRIES(60),
     /** One replica restarts from a snapshot, as after a power loss. */
-    REPLICA_LOST_ITS_TAIL(12),
+    REPLICA_POWER_LOSS(12),
     /** One replica also replicates from the primary of another cluster. */
     MULTI_SOURCE(30),
     /** See {@link SessionDefaults}. */
@@ -73,7 +73,7 @@ enum Circumstance {
             case TWO_ACKNOWLEDGEMENTS -> isLossless && !distribution.isMariaDb() && !selected.contains(FILTER);
             case SEMI_SYNC_WITH_TIMEOUT -> LosslessSemiSync.isAvailable(distribution) && !isLossless;
             case STALE_IO_ERRORS ->
-                (fault == Fault.PRIMARY_OUT_OF_OUR_SIGHT || fault == Fault.PRIMARY_STALLS_BRIEFLY)
+                (fault == Fault.PRIMARY_UNREACHABLE_FROM_NODES || fault == Fault.PRIMARY_STALLS_BRIEFLY)
                         && !isLossless
                         && !selected.contains(SEMI_SYNC_WITH_TIMEOUT)
                         && !selected.contains(RESTARTED_PRIMARY);
@@ -88,7 +88,7 @@ enum Circumstance {
             // MariaDB 11.4 takes the retry count only as a start-up option.
             case EXHAUSTED_RETRIES ->
                 !distribution.isMariaDb()
-                        && Set.of(Fault.PRIMARY_KILLED, Fault.PRIMARY_CUT_OFF, Fault.PRIMARY_AND_REPLICA_KILLED)
+                        && Set.of(Fault.PRIMARY_KILLED, Fault.PRIMARY_PARTITIONED, Fault.PRIMARY_AND_REPLICA_KILLED)
                                 .contains(fault);
             default -> true;
         };

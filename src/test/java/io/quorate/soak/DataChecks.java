@@ -18,10 +18,10 @@ final class DataChecks {
 
     private DataChecks() {}
 
-    /** Once they have caught up, the replicas have exactly the primary's rows, with the same values. */
+    /** Requires that the replicas, once caught up, have exactly the primary's rows with the same values. */
     static void requireEqualTables(SoakEnvironment environment, SandboxServer primary, List<SandboxServer> replicas) {
         long last = environment.awaitWrite(primary).row();
-        // Once a further row is written, the rows before the last one have had their updates.
+        // After one more row is written, all rows before lastRow have received their final update.
         environment.awaitWrite(primary);
         Map<Long, Integer> expected = Application.rows(primary).headMap(last);
         for (SandboxServer replica : replicas) {
@@ -42,10 +42,11 @@ final class DataChecks {
     }
 
     /**
-     * Rows that were sent to a server, and acknowledged by it, after a later primary had acknowledged its first.
+     * Returns the rows that a former primary received and acknowledged after a newer primary's first acknowledgement.
      *
      * @param rows in the order of their acknowledgement
-     * @param primaries the servers that may have held the role, in order; every row of any other server is returned
+     * @param primaries the servers that may have been the primary, oldest first. All rows acknowledged by other
+     *     servers are returned too
      */
     static List<Acknowledgement> acknowledgedByReplacedPrimaries(
             List<Acknowledgement> rows, List<SandboxServer> primaries) {

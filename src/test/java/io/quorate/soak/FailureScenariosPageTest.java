@@ -61,7 +61,7 @@ class FailureScenariosPageTest {
         try (Stream<Path> files = Files.walk(TESTS)) {
             file = files.filter(path -> path.endsWith(simpleName + ".java"))
                     .findFirst()
-                    .orElseThrow(() -> new AssertionError("no test " + simpleName));
+                    .orElseThrow(() -> new AssertionError("there is no test class " + simpleName));
         }
         String name = TESTS.relativize(file).toString().replace(".java", "").replace('/', '.');
         return Arrays.stream(Class.forName(name).getDeclaredMethods())

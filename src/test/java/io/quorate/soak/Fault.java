@@ -23,20 +23,20 @@ enum Fault {
             environment.hang(environment.primary());
         }
     },
-    PRIMARY_CUT_OFF(ExpectedOutcome.SUCCESSOR) {
+    PRIMARY_PARTITIONED(ExpectedOutcome.SUCCESSOR) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {
             environment.partition(environment.primary());
         }
     },
-    PRIMARY_IN_A_NETWORK_THAT_STALLS(ExpectedOutcome.SUCCESSOR) {
+    PRIMARY_NETWORK_STALLS(ExpectedOutcome.SUCCESSOR) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {
             environment.stall(environment.primary());
         }
     },
     /** The primary and its replication are healthy, but the nodes cannot reach the primary. */
-    PRIMARY_OUT_OF_OUR_SIGHT(ExpectedOutcome.NOTHING) {
+    PRIMARY_UNREACHABLE_FROM_NODES(ExpectedOutcome.NOTHING) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {
             SoakEnvironment.link(environment.primary()).stallOnly("quorate");
@@ -120,15 +120,15 @@ enum Fault {
             environment.hang(replica);
         }
     },
-    /** The successor dies before most replicas are repointed to it, or any node has probed it as the primary. */
-    SUCCESSOR_KILLED_AT_ONCE(ExpectedOutcome.SUCCESSOR) {
+    /** The successor dies before most replicas are repointed to it, and before any node probes it as the primary. */
+    SUCCESSOR_KILLED_AFTER_PROMOTION(ExpectedOutcome.SUCCESSOR) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {
             environment.kill(environment.primary());
             environment.kill(awaitPromoted(environment));
         }
     },
-    SUCCESSOR_HANGS_AT_ONCE(ExpectedOutcome.SUCCESSOR) {
+    SUCCESSOR_HANGS_AFTER_PROMOTION(ExpectedOutcome.SUCCESSOR) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {
             environment.kill(environment.primary());
@@ -136,7 +136,7 @@ enum Fault {
         }
     },
     /** The restart races with the failover, and either outcome is correct. */
-    PRIMARY_RESTARTS_AT_ONCE(ExpectedOutcome.EITHER) {
+    PRIMARY_RESTARTS_IMMEDIATELY(ExpectedOutcome.EITHER) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {
             SandboxServer primary = environment.primary();
@@ -146,14 +146,15 @@ enum Fault {
             primary.start();
         }
     },
-    PRIMARY_RESTARTS_WITHOUT_ITS_TAIL(ExpectedOutcome.SUCCESSOR) {
+    /** The primary restarts without its last transactions. */
+    PRIMARY_POWER_LOSS(ExpectedOutcome.SUCCESSOR) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {
             LossyCrash.crashPrimary(environment, false);
         }
     },
-    /** The primary is back before a failover can begin. */
-    PRIMARY_LOSES_ITS_TAIL_UNNOTICED(ExpectedOutcome.SUCCESSOR) {
+    /** The primary restarts without its last transactions, and is back before a failover can begin. */
+    PRIMARY_POWER_LOSS_WITH_RECOVERIES_DISABLED(ExpectedOutcome.SUCCESSOR) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {
             LossyCrash.crashPrimary(environment, true);

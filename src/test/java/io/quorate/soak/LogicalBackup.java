@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 /**
  * A logical backup of the primary's rows with their GTIDs, from which a server is rebuilt.
  *
- * @param executedGtids as {@link GtidHistories#executedOn} gives it
+ * @param executedGtids in the format of {@link GtidHistories#executedOn}
  * @param rows the revision of each row
  */
 record LogicalBackup(String executedGtids, String position, Map<Long, Integer> rows) {
@@ -26,7 +26,7 @@ record LogicalBackup(String executedGtids, String position, Map<Long, Integer> r
             return new LogicalBackup(
                     gtidHistories.executedOn(primary), primary.replication().position(), Application.rows(primary));
         } catch (SQLException e) {
-            throw new IllegalStateException(primary + " cannot be copied: " + e.getMessage(), e);
+            throw new IllegalStateException(primary + " cannot be backed up: " + e.getMessage(), e);
         }
     }
 

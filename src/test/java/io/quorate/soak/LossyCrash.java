@@ -6,7 +6,10 @@ import java.time.Duration;
 /** Crashes that lose the last transactions. See {@link DataDirectorySnapshot}. */
 final class LossyCrash {
 
-    /** How long a primary that is reported, but not replaced, must stay read-only before the operator acts. */
+    /**
+     * If the nodes report the loss but do not fail over, how long the primary must stay read-only before the soak
+     * forces a failover.
+     */
     private static final Duration OBSERVATION_PERIOD = Duration.ofSeconds(3);
 
     private LossyCrash() {}
@@ -23,7 +26,7 @@ final class LossyCrash {
 
     /**
      * The primary restarts, read-only, without transactions that its replicas have. It must not accept writes again,
-     * because it would reuse their GTIDs. If the nodes only report the loss, the operator forces the failover.
+     * because it would reuse their GTIDs. If the nodes only report the loss, this method forces the failover.
      *
      * @param disablesRecoveries whether recoveries are disabled until the primary is back
      */
@@ -50,7 +53,7 @@ final class LossyCrash {
         });
         long end = System.nanoTime() + OBSERVATION_PERIOD.toNanos();
         SoakEnvironment.await(
-                "no recovery runs",
+                "the primary is replaced or no recovery is running",
                 () -> isReplaced(environment) || (System.nanoTime() - end > 0 && nodes.areRecoveriesFinished()));
         requireNoWrite(environment, primary, killedAt);
         if (!isReplaced(environment)) {

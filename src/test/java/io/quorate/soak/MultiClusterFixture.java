@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Many clusters of a primary and a replica, monitored by one Raft cluster. Their primaries are killed singly or
- * together.
+ * Many MySQL clusters, each with a primary and a replica, monitored by one Raft cluster. Their primaries are killed one
+ * at a time or together.
  */
 public final class MultiClusterFixture implements AutoCloseable {
 

@@ -19,8 +19,8 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
 /**
- * The servers of the node soak: a primary and two replicas with lossless semi-sync, and an {@link Application} that tries
- * to write to all of them.
+ * The MySQL servers for the soak test of Quorate node failures: a primary and two replicas with lossless semi-sync,
+ * and an {@link Application} that tries to write to all of them.
  */
 public final class NodeSoakServers implements AutoCloseable {
 
@@ -70,7 +70,7 @@ public final class NodeSoakServers implements AutoCloseable {
         return application.hasWriteAcknowledgedBy(primary, sinceNanos);
     }
 
-    /** Fails if another server has acknowledged a row since the primary took its role. */
+    /** Fails if another server has acknowledged a row since the current primary was promoted. */
     public void assertOnePrimary() {
         assertThat(application.acknowledgedSince(primarySince))
                 .filteredOn(row -> row.server() != primary)
@@ -78,7 +78,7 @@ public final class NodeSoakServers implements AutoCloseable {
                 .isEmpty();
     }
 
-    /** If a replica has acknowledged a row, notes that it replaced the killed primary and returns true. */
+    /** If a replica has acknowledged a row, records that replica as the new primary and returns true. */
     public boolean adoptSuccessor() {
         Optional<Acknowledgement> firstRow = application.acknowledgedSince(primarySince).stream()
                 .filter(row -> row.server() != primary)

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** What {@code readiness} answered before the fault. */
+/** The response of the {@code readiness} endpoint before the fault. */
 record ReadinessPrediction(JsonNode summary) {
 
     boolean isReady() {
@@ -33,7 +33,10 @@ record ReadinessPrediction(JsonNode summary) {
                 .contains(summary.path("maxLoss").asText());
     }
 
-    /** Whether transactions may be lost that only a filtered, incomplete or multi-source replica received. */
+    /**
+     * Whether the prediction allows losing transactions that only non-donors received. A non-donor is a filtered,
+     * incomplete or multi-source replica, from which the successor cannot catch up.
+     */
     boolean excludesFilteredReplicas() {
         return promisesNoLoss() || summary.path("maxLoss").asText().equals("unreceived_by_donors");
     }

@@ -6,7 +6,10 @@ import io.quorate.sandbox.ServerDistribution;
 import java.util.List;
 import java.util.Optional;
 
-/** What an operator does after an incident: starts everything again and makes every server a complete replica. */
+/**
+ * Acts as the operator after an incident: restarts every failed process, and makes all servers except the primary
+ * replicas with complete data.
+ */
 final class Repair {
 
     private final SoakEnvironment environment;
@@ -103,7 +106,8 @@ final class Repair {
                 start(server);
             }
         } else if (primary.distribution().isMariaDb() && setup.has(primary, Circumstance.RESET_BINARY_LOGS)) {
-            // A documented limit: the reset log may not prove that the primary has all of this server's transactions.
+            // A documented limitation: after its binary logs were reset, the primary may be unable to prove that it has
+            // all of this server's transactions.
             if (refusal("rejoin/" + serverAndPrimaryPath).isPresent()) {
                 rebuild(server);
             }
@@ -114,7 +118,7 @@ final class Repair {
             Optional<String> rejoinRefusal = refusal("rejoin/" + serverAndPrimaryPath);
             if (rejoinRefusal.isPresent()
                     && environment.nodes().group().leader().number() != leader) {
-                // An election ends an operation part-way, and the operator continues from there.
+                // A leader election interrupted the operation, so retry from the server's current state.
                 rejoinOrRebuild(server);
                 return;
             }
@@ -131,8 +135,8 @@ final class Repair {
     }
 
     /**
-     * MySQL 5.7 cannot recover its relay log if it was killed between a change of source and the first event from there. Its
-     * channel then fails with error 1872 until it is reset.
+     * MySQL 5.7 cannot recover its relay log if it was killed between a change of source and the new source's first
+     * event. The channel then fails with error 1872 until it is reset.
      */
     private void start(SandboxServer replica) {
         Optional<String> refusal = refusal("start-replica/" + SoakNodes.path(replica.key()));
@@ -149,6 +153,7 @@ final class Repair {
         LogicalBackup.of(primary, environment.gtidHistories()).rebuildAsReplica(server, primary, setup.link());
     }
 
+    /** Runs the command. Returns the reason if the leader refused it, and empty if it succeeded. */
     private Optional<String> refusal(String command) {
         return environment.nodes().refusal(command);
     }

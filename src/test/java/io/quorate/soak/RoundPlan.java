@@ -19,9 +19,9 @@ import java.util.stream.Stream;
 /**
  * The fault of one round and the circumstances in which it happens: a function of seed, round number and server version.
  *
- * @param circumstances each with the index of the replica it applies to, if it applies to one replica
+ * @param circumstances maps each selected circumstance to a replica index, used if it affects a single replica
  * @param roundTrip the latency of a slow link
- * @param faultSeed for the choices that the fault makes
+ * @param faultSeed the seed for the fault's random choices
  * @param takeoverTarget the index of the replica that the first takeover promotes; empty for a round without takeovers
  */
 record RoundPlan(
@@ -34,7 +34,7 @@ record RoundPlan(
 
     static final int REPLICAS = 4;
 
-    /** Keeps the random numbers of neighbouring rounds apart. */
+    /** A large prime, so that consecutive rounds get unrelated random seeds. */
     private static final long PRIME = 1_000_003;
 
     private static final List<Integer> ROUND_TRIP_MILLIS = List.of(20, 70, 150, 300);
@@ -89,7 +89,7 @@ record RoundPlan(
                         "Unknown " + type.getSimpleName() + " '" + name + "'; use one of " + EnumSet.allOf(type)));
     }
 
-    /** @param isWanted is given each circumstance with a random number below 100 */
+    /** @param isWanted decides whether to select a circumstance, given a random number below 100 */
     private static RoundPlan generate(
             long seed,
             int number,
@@ -128,7 +128,7 @@ record RoundPlan(
                         Circumstance.RESTARTED_REPLICA,
                         Circumstance.RESTARTED_PRIMARY,
                         Circumstance.STALE_IO_ERRORS,
-                        Circumstance.REPLICA_LOST_ITS_TAIL,
+                        Circumstance.REPLICA_POWER_LOSS,
                         Circumstance.PERSISTED_SETTINGS)
                 .anyMatch(this::has);
     }
@@ -141,7 +141,10 @@ record RoundPlan(
         return has(Circumstance.LOSSLESS_SEMI_SYNC) || has(Circumstance.SEMI_SYNC_WITH_TIMEOUT) ? 1 : 0;
     }
 
-    /** Lossless semi-sync allows the quick failover of a stalled primary, which then cannot acknowledge a commit. */
+    /**
+     * With lossless semi-sync, even a briefly stalled primary may be failed over. That is safe, because the old
+     * primary can no longer acknowledge a commit.
+     */
     Fault.ExpectedOutcome expectedOutcome() {
         return fault == Fault.PRIMARY_STALLS_BRIEFLY && has(Circumstance.LOSSLESS_SEMI_SYNC)
                 ? Fault.ExpectedOutcome.EITHER
@@ -149,7 +152,7 @@ record RoundPlan(
     }
 
     String describeCircumstances() {
-        boolean isSlow = has(Circumstance.DISTANT_PRIMARY) || has(Circumstance.DISTANT_REPLICA);
+        boolean isSlow = has(Circumstance.HIGH_LATENCY_PRIMARY) || has(Circumstance.HIGH_LATENCY_REPLICA);
         return circumstances.keySet().stream()
                         .map(circumstance -> "+" + circumstance)
                         .collect(Collectors.joining())

@@ -61,7 +61,8 @@ final class RoundSetup {
             BinaryLogs.reset(environment, target);
         }
         chooseReplica(Circumstance.MULTI_SOURCE, replica -> replica != target).ifPresent(replica -> {
-            // MySQL's semi-sync replica plugin has one state for all channels, and corrupts those that differ.
+            // MySQL's semi-sync replica plugin keeps one state for all channels. It corrupts a channel whose source
+            // differs from the others in its use of semi-sync.
             replica.replication().stop();
             setAcknowledges(replica, false);
             environment.secondSource().attach(replica);
@@ -91,13 +92,16 @@ final class RoundSetup {
         }
     }
 
-    /** Restarts come before the settings that they would undo, and locks after the statements that they would block. */
+    /**
+     * Applies the remaining circumstances. Restarts come first, because they reset runtime settings. Locks come last,
+     * because they block statements.
+     */
     void beforeFault() {
         affectedServer(Circumstance.PERSISTED_SETTINGS).ifPresent(this::restartWithPersistedSettings);
         // A restart would enable semi-sync on the multi-source replica.
         chooseReplica(Circumstance.RESTARTED_REPLICA, replica -> !isMultiSource(replica))
                 .ifPresent(SandboxServer::restart);
-        chooseReplica(Circumstance.REPLICA_LOST_ITS_TAIL, replica -> !isMultiSource(replica))
+        chooseReplica(Circumstance.REPLICA_POWER_LOSS, replica -> !isMultiSource(replica))
                 .ifPresent(replica -> LossyCrash.crashReplica(environment, replica));
         awaitReplicas();
         if (plan.has(Circumstance.PURGED_LOGS) && olderCopy.isEmpty()) {
@@ -105,7 +109,7 @@ final class RoundSetup {
         }
         affectedServer(Circumstance.RESTORED_FROM_OLDER_COPY).ifPresent(this::restoreWithGap);
         chooseReplica(Circumstance.FILTER, any -> true).ifPresent(replica -> setFilter(replica, Application.TABLE));
-        // The restored server would reuse one of the GTIDs that it lost, which is not errant.
+        // Skip the restored server: its write would reuse a GTID that it lost, and so would not look errant.
         chooseReplica(Circumstance.ERRANT_GTID, replica -> !has(replica, Circumstance.RESTORED_FROM_OLDER_COPY))
                 .ifPresent(this::writeErrantTransaction);
         awaitReplicas();
@@ -181,7 +185,7 @@ final class RoundSetup {
         return has(server, Circumstance.MULTI_SOURCE);
     }
 
-    /** Whether the soak made this server lack rows. */
+    /** Whether this server lacks rows because of a circumstance of the round. */
     boolean isIncomplete(SandboxServer server) {
         return isFiltered(server) || has(server, Circumstance.RESTORED_FROM_OLDER_COPY);
     }
@@ -277,7 +281,10 @@ final class RoundSetup {
         }
     }
 
-    /** On MariaDB in a new domain: in the primary's domain, {@code gtid_strict_mode} would stop the applier. */
+    /**
+     * On MariaDB, writes in a new GTID domain, because {@code gtid_strict_mode} would stop the SQL thread after a
+     * local write in the primary's domain.
+     */
     private void writeErrantTransaction(SandboxServer replica) {
         GtidHistories gtidHistories = environment.gtidHistories();
         if (isMariaDb) {
@@ -295,9 +302,9 @@ final class RoundSetup {
     }
 
     /**
-     * Restores the former primary without its own last transactions. It discards events with its own {@code server_id},
-     * so it can never receive them. An operator then ignores the refusal of {@code rejoin}, attaches the server
-     * manually and gives it the rule {@code prefer}.
+     * Restores the former primary from a backup that lacks the last transactions it wrote. The server discards events
+     * with its own {@code server_id}, so it can never receive them. Like a careless operator, this method then ignores
+     * the refusal of {@code rejoin}, attaches the server manually and sets its promotion rule to {@code prefer}.
      */
     private void restoreWithGap(SandboxServer server) {
         SoakNodes nodes = environment.nodes();
@@ -314,15 +321,15 @@ final class RoundSetup {
         server.replication().replaceChannel(environment.primary(), link());
         nodes.command("register-candidate/" + path + "/prefer");
         environment.awaitWrite(environment.primary());
-        SoakEnvironment.await("the gap of " + server + " is diagnosed and tagged", () -> {
+        SoakEnvironment.await(server + " is diagnosed and tagged as incomplete", () -> {
             environment.probeAll();
             return nodes.isDiagnosed(server.key()) && nodes.isTagged(server.key(), "incomplete-data");
         });
     }
 
     /**
-     * The operator removes the persisted {@code read_only} once {@code readiness} names it. The persisted source side of
-     * semi-sync stays, and blocks the applier after the restart until the nodes repair that.
+     * Removes the persisted {@code read_only} once {@code readiness} warns about it. Source-side semi-sync stays
+     * persisted, so after the restart it blocks the SQL thread until the nodes disable it.
      */
     private void restartWithPersistedSettings(SandboxServer replica) {
         SoakEnvironment.await("readiness warns of the persisted read_only of " + replica, () -> {
@@ -336,7 +343,7 @@ final class RoundSetup {
         replica.execute("RESET PERSIST read_only");
         if (plan.has(Circumstance.LOSSLESS_SEMI_SYNC)) {
             replica.restart();
-            SoakEnvironment.await("the source side of semi-sync is disabled on " + replica, () -> {
+            SoakEnvironment.await("source-side semi-sync is disabled on " + replica, () -> {
                 environment.probeAll();
                 return !LosslessSemiSync.isSourceEnabled(replica);
             });
@@ -384,9 +391,9 @@ final class RoundSetup {
 
     private void disturbNetwork() {
         SandboxServer primary = environment.primary();
-        chooseReplica(Circumstance.DISTANT_REPLICA, any -> true)
+        chooseReplica(Circumstance.HIGH_LATENCY_REPLICA, any -> true)
                 .ifPresent(replica -> SoakEnvironment.link(replica).setRoundTrip(plan.roundTrip()));
-        if (plan.has(Circumstance.DISTANT_PRIMARY)) {
+        if (plan.has(Circumstance.HIGH_LATENCY_PRIMARY)) {
             SoakEnvironment.link(primary).setRoundTrip(plan.roundTrip());
         }
         if (plan.has(Circumstance.RECENT_STALL)) {

@@ -9,7 +9,9 @@ import java.util.Optional;
 /** The primary of another cluster, from which a multi-source replica also replicates. */
 final class SecondSource implements AutoCloseable {
 
-    /** Sorts after the default channel and before the named one, so the soak's own channel comes first or second. */
+    /**
+     * Sorts between the default channel and {@code east}, so the soak covers both orders of a replica's two channels.
+     */
     private static final String CHANNEL = "central";
 
     private static final int DOMAIN = 9;

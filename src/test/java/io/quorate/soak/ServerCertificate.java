@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A TLS certificate for MariaDB and MySQL 5.7, deleted on close. MySQL 8 has its own in the data directory. */
+/** A TLS certificate for MariaDB and MySQL 5.7, deleted on close. MySQL 8 generates its own certificate. */
 final class ServerCertificate implements AutoCloseable {
 
     private final List<Path> folders = new ArrayList<>();

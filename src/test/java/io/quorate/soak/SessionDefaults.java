@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 
 /**
  * Unusual global variables that every new session inherits. Unlike {@link io.quorate.sandbox.UnusualGlobals}, they set no
- * timeouts, which would end the soak's own waits and locks.
+ * timeouts, because timeouts would abort the soak's own waits and release its locks.
  */
 final class SessionDefaults {
 
@@ -28,7 +28,7 @@ final class SessionDefaults {
 
     /** Also disconnects the nodes, whose open sessions would keep the old values. */
     static void set(SandboxServer server) {
-        assign(server, value -> value);
+        assign(server, UnaryOperator.identity());
         Sql.query(server, "SELECT id FROM information_schema.processlist WHERE user = 'quorate'", row -> row.getLong(1))
                 .forEach(session -> kill(server, session));
     }

@@ -68,10 +68,11 @@ public final class Soak {
      *
      * @param outage the application's longest time without an acknowledged row
      * @param lost acknowledged rows that no reachable replica had received
-     * @param rowsBeforeFencing rows that a replaced primary without lossless semi-sync acknowledged between resuming and being fenced
+     * @param rowsBeforeFencing rows that the old primary acknowledged after it resumed and before it was fenced;
+     *     possible only without lossless semi-sync
      * @param isReplaced whether the fault made another server the primary
-     * @param length of the whole round, with setup and repair
-     * @param phases the name and length of each part of the round
+     * @param length the duration of the whole round, including setup and repair
+     * @param phases the name and duration of each phase of the round
      */
     public record Round(
             int number,
@@ -95,7 +96,7 @@ public final class Soak {
         if (soakPlan.soakOptions().contains(SoakOption.SEMI_SYNC)
                 && !LosslessSemiSync.isAvailable(soakPlan.distribution())) {
             throw new IllegalArgumentException(
-                    soakPlan.distribution() + " has no semi-sync plugin here; use MYSQL_8_4");
+                    soakPlan.distribution() + " is installed without the semi-sync plugin; use MYSQL_8_4");
         }
         long end = System.nanoTime() + soakPlan.limit().toNanos();
         Deque<RoundPlan> remaining = new ArrayDeque<>(soakPlan.rounds());

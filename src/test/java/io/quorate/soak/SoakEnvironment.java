@@ -24,7 +24,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A primary and its replicas, all behind links, with a writing application and the Quorate nodes that monitor them.
+ * A primary and its replicas, each behind a {@link StallableLink}, plus an application that writes to them and the
+ * Quorate nodes that monitor them.
  * Injects server faults, and tracks the unreachable servers until {@link Repair} has restored them.
  */
 final class SoakEnvironment implements AutoCloseable {
@@ -210,7 +211,7 @@ final class SoakEnvironment implements AutoCloseable {
                 .toList();
     }
 
-    /** The GTIDs that this server had received at the latest fault of another server. */
+    /** The GTIDs that this server had received when the latest fault was injected into another server. */
     GtidSet receivedGtids(SandboxServer server) {
         return receivedGtids.getOrDefault(server, NO_GTIDS);
     }
@@ -279,7 +280,7 @@ final class SoakEnvironment implements AutoCloseable {
      * lost in the restart.
      */
     void awaitUnambiguousUptime(SandboxServer server) {
-        await("the uptime of " + server + " is unambiguous", () -> uptimeSeconds(server) > AMBIGUOUS_UPTIME_SECONDS);
+        await("the uptime of " + server + " is long enough", () -> uptimeSeconds(server) > AMBIGUOUS_UPTIME_SECONDS);
         probeAll();
     }
 

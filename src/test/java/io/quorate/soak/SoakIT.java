@@ -18,20 +18,20 @@ class SoakIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(6);
 
-    static List<SoakPlan> programmes() {
+    static List<SoakPlan> soakPlans() {
         return List.of(
                 soakPlan(
                         ServerDistribution.MYSQL_5_7,
                         "PRIMARY_KILLED+TLS+ERRANT_GTID+RESTORED_FROM_OLDER_COPY+RESTARTED_PRIMARY+PROXY",
-                        "PRIMARY_STALLS_BRIEFLY+STALE_IO_ERRORS+DISTANT_PRIMARY+UNUSUAL_GLOBALS",
-                        "PRIMARY_LOSES_ITS_TAIL_UNNOTICED+PURGED_LOGS"),
+                        "PRIMARY_STALLS_BRIEFLY+STALE_IO_ERRORS+HIGH_LATENCY_PRIMARY+UNUSUAL_GLOBALS",
+                        "PRIMARY_POWER_LOSS_WITH_RECOVERIES_DISABLED+PURGED_LOGS"),
                 soakPlan(
                         ServerDistribution.MYSQL_8_4,
                         "PRIMARY_KILLED+LOSSLESS_SEMI_SYNC+TWO_ACKNOWLEDGEMENTS+PERSISTED_SETTINGS+EXHAUSTED_RETRIES",
-                        "PRIMARY_CUT_OFF+NAMED_CHANNEL+MULTI_SOURCE+BACKUP_LOCK+DISTANT_REPLICA"),
+                        "PRIMARY_PARTITIONED+NAMED_CHANNEL+MULTI_SOURCE+BACKUP_LOCK+HIGH_LATENCY_REPLICA"),
                 soakPlan(
                         ServerDistribution.MARIADB_11_4,
-                        "PRIMARY_KILLED+SEVERAL_DOMAINS+RESET_BINARY_LOGS+TAKEOVER_AND_BACK+REPLICA_LOST_ITS_TAIL",
+                        "PRIMARY_KILLED+SEVERAL_DOMAINS+RESET_BINARY_LOGS+TAKEOVER_AND_FAILBACK+REPLICA_POWER_LOSS",
                         "PRIMARY_AND_LEADER_KILLED+SEMI_SYNC_WITH_TIMEOUT+FILTER+READ_LOCK+RESTARTED_REPLICA+RECENT_STALL"));
     }
 
@@ -40,7 +40,7 @@ class SoakIT {
     }
 
     @ParameterizedTest
-    @MethodSource("programmes")
+    @MethodSource("soakPlans")
     void everyRoundPassesItsChecks(SoakPlan soakPlan) {
         List<Round> rounds = new ArrayList<>();
         Soak.run(

@@ -81,7 +81,7 @@ final class SoakNodes implements AutoCloseable {
         return command(path, 3);
     }
 
-    /** Why the leader refused a command; empty if it ran. */
+    /** Runs a command. Returns the reason if the leader refused it, and empty if it succeeded. */
     Optional<String> refusal(String path) {
         try {
             command(path);
@@ -228,7 +228,7 @@ final class SoakNodes implements AutoCloseable {
                 + group.nodes().stream().map(SoakNodes::logTail).collect(Collectors.joining("\n"));
     }
 
-    /** Without the steps of recoveries, which the timeline already has. */
+    /** The end of the node's log, without the recovery steps, which the timeline already includes. */
     private static String logTail(ClusterNode node) {
         List<String> lines = node.logOutput()
                 .lines()

@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One round: one or two takeovers, the fault, the repair with its rejoins, and a last takeover. Table contents are compared
- * after each of them.
+ * One round of the soak: one or two takeovers, the fault, the repair of the cluster, and a final takeover. Table
+ * contents are compared after each step.
  */
 final class SoakRound {
 
@@ -112,7 +112,7 @@ final class SoakRound {
         SandboxServer target = environment.replicas().get(plan.takeoverTarget().getAsInt());
         setup.beforeTakeovers(target);
         endPhase("setup");
-        if (plan.has(Circumstance.TAKEOVER_AND_BACK)) {
+        if (plan.has(Circumstance.TAKEOVER_AND_FAILBACK)) {
             takeOver(target);
             target = originalPrimary;
         }
@@ -122,7 +122,10 @@ final class SoakRound {
         takeoversEndedAt = System.nanoTime();
     }
 
-    /** Makes the failed primary, if any, the primary again. A server with reset logs stays a replica, to be rebuilt. */
+    /**
+     * Runs the final takeover, which promotes the failed primary again if there was one. A server whose binary logs
+     * were reset is never the target, because it must still be rebuilt.
+     */
     private void takeOverAfterTheRepair() {
         if (plan.takeoverTarget().isPresent()) {
             List<SandboxServer> targets = environment.replicas().stream()
@@ -141,7 +144,7 @@ final class SoakRound {
     private void takeOver(SandboxServer target) {
         CheckedTakeover.run(environment, setup, target);
         List<JsonNode> newRecoveries = recoveriesSince(lastCheckedRecovery);
-        require(newRecoveries.size() == 1, "the takeover was not the only recovery");
+        require(newRecoveries.size() == 1, "the takeover did not record exactly one recovery");
         require(newRecoveries.get(0).path("isSuccessful").asBoolean(), "the takeover is not recorded as successful");
         lastCheckedRecovery = newRecoveries.get(0).path("id").asLong();
         endPhase("takeover");
@@ -178,7 +181,7 @@ final class SoakRound {
                 .replicas()
                 .forEach(replica -> require(
                         setup.isPromotable(replica) || !prediction.listsAsSuccessor(replica),
-                        "readiness names " + replica + ", which must not be promoted"));
+                        "readiness lists " + replica + " as a successor, but it must not be promoted"));
         return prediction;
     }
 
@@ -214,7 +217,7 @@ final class SoakRound {
                 replicas.stream().filter(server -> !setup.isIncomplete(server)).toList());
         checkRole(primary, replicas);
         int lost = checkLoss(primary, replicas, prediction);
-        DataChecks.requireNone(secondWriterRows(), "rows were acknowledged by a second server");
+        DataChecks.requireNone(secondWriterRows(), "rows were acknowledged by a server other than the primary");
         Duration outage = environment.application().longestGap(faultAt);
         endPhase("fault");
         int rowsBeforeFencing = repair(primary);
@@ -248,9 +251,9 @@ final class SoakRound {
 
     private SandboxServer watchPrimary(long faultAt) {
         SoakEnvironment.sleep(
-                plan.fault() == Fault.PRIMARY_OUT_OF_OUR_SIGHT ? UNREACHABLE_OBSERVATION_PERIOD : OBSERVATION_PERIOD);
+                plan.fault() == Fault.PRIMARY_UNREACHABLE_FROM_NODES ? UNREACHABLE_OBSERVATION_PERIOD : OBSERVATION_PERIOD);
         SoakEnvironment.await(
-                "no recovery runs",
+                "the primary is replaced or no recovery is running",
                 () -> successor(faultAt).isPresent() || environment.nodes().areRecoveriesFinished());
         if (environment.reachable().stream().allMatch(server -> server == oldPrimary || server.isSeenReadOnly())) {
             environment.markReachable(oldPrimary);
@@ -262,7 +265,7 @@ final class SoakRound {
         return awaitSuccessor(faultAt);
     }
 
-    /** After a planned restart of their source, replicas wait for a minute whatever the nodes do. */
+    /** After a planned restart of their source, replicas would wait a minute to reconnect, so reconnect them now. */
     private void reconnectAfterRestart() {
         if (plan.has(Circumstance.STALE_IO_ERRORS)) {
             environment.replicas().stream()
@@ -297,8 +300,8 @@ final class SoakRound {
     }
 
     /**
-     * Every reachable replica must replicate from the primary. The exception is a non-donor that is ahead, if readiness
-     * predicted that loss.
+     * Waits until every reachable replica replicates from the primary. A filtered, incomplete or multi-source replica
+     * that is ahead of the primary is exempt if readiness predicted that its extra transactions could be lost.
      */
     private List<SandboxServer> awaitReplicas(SandboxServer primary, ReadinessPrediction prediction) {
         List<SandboxServer> servers = new ArrayList<>(environment.reachable());
@@ -308,7 +311,7 @@ final class SoakRound {
                                 primary,
                                 TopologyCheck.of(List.of(server)).received().union(environment.receivedGtids(server)))
                         .isEmpty());
-        // TopologyCheck reads only the first channel; checkRole covers the multi-source replica.
+        // TopologyCheck reads only the first channel; checkRoles covers the multi-source replica.
         List<SandboxServer> singleSource =
                 servers.stream().filter(server -> !setup.isMultiSource(server)).toList();
         List<String> problems = new ArrayList<>();
@@ -356,10 +359,10 @@ final class SoakRound {
                         .filter(row -> row.server() == primary
                                 || !environment.faulted().contains(row.server()))
                         .toList(),
-                "rows of a healthy server are lost");
+                "rows acknowledged by a healthy server were lost");
         int failedCount = environment.faulted().size();
         if (plan.acknowledgements() >= failedCount || (prediction.promisesNoLoss() && failedCount == 1)) {
-            DataChecks.requireNone(lost, "acknowledged rows are lost in spite of semi-sync or readiness");
+            DataChecks.requireNone(lost, "acknowledged rows were lost although semi-sync or readiness guaranteed no loss");
         }
         return lost.size();
     }
@@ -398,7 +401,7 @@ final class SoakRound {
         if (plan.has(Circumstance.LOSSLESS_SEMI_SYNC) && plan.acknowledgements() >= faulted.size()) {
             DataChecks.requireNone(
                     Application.missingOn(environment.application().acknowledgedSince(takeoversEndedAt), primary),
-                    "rows that a resumed former primary acknowledged are lost");
+                    "rows that a resumed former primary acknowledged were lost");
         }
         lastCheckedRecovery = lastRecoveryId();
         return rowsFromFormerPrimaries.size();
@@ -417,7 +420,7 @@ final class SoakRound {
                 .orElse(0);
     }
 
-    /** Only a failed server may have been recovered, and replaced only once. */
+    /** Requires that recoveries ran only for failed servers, and that the old primary was replaced at most once. */
     private void checkRecoveries(Set<SandboxServer> faulted) {
         List<JsonNode> newRecoveries = recoveriesSince(lastCheckedRecovery);
         String healthyButRecovered = newRecoveries.stream()
@@ -425,7 +428,7 @@ final class SoakRound {
                 .filter(failed -> faulted.stream()
                         .noneMatch(server -> server.key().toString().equals(failed)))
                 .collect(Collectors.joining(", "));
-        require(healthyButRecovered.isEmpty(), "healthy servers were recovered: " + healthyButRecovered);
+        require(healthyButRecovered.isEmpty(), "recoveries ran for healthy servers: " + healthyButRecovered);
         long replacementCount = newRecoveries.stream()
                 .filter(recovery -> !recovery.path("successor").asText("").isEmpty()
                         && recovery.path("failed")

@@ -36,7 +36,7 @@ class SoakTest {
 
     @Test
     void theSoakItRoundsIncludeEveryCircumstance() {
-        assertThat(SoakIT.programmes().stream()
+        assertThat(SoakIT.soakPlans().stream()
                         .flatMap(soakPlan -> soakPlan.rounds().stream())
                         .flatMap(round -> round.circumstances().keySet().stream()))
                 .contains(Circumstance.values());

@@ -53,7 +53,7 @@ class GoldenFormsTest {
         assertThat(currentEncodings).isEqualTo(golden("changes.txt"));
     }
 
-    /** Covers the current encoding and the one from before recoveries recorded losses and failed hooks. */
+    /** Covers the current encoding and an older encoding, in which recoveries recorded no losses or failed hooks. */
     @ParameterizedTest
     @ValueSource(strings = {"changes.txt", "changes-before-losses.txt"})
     void everyGoldenChangeDecodes(String file) throws IOException {

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Builds changes of any kind from their record components, so that a new kind is covered without being listed. */
+/** Builds random changes by reflection on their record components, so that new kinds are covered automatically. */
 public final class RandomChanges {
 
     private static final List<String> EDGE_CASE_STRINGS = List.of(

@@ -46,7 +46,7 @@ class StateCodecTest {
             List.of(IPV6_SERVER),
             "");
 
-    /** One of each kind of change in format 1; the golden files hold their encodings. */
+    /** An example of each kind of change in storage format 1. The golden files hold their encodings. */
     static List<Change> examples() {
         return List.of(
                 new FleetChange.Discover(new TreeSet<>(List.of(DB1, IPV6_SERVER))),
@@ -214,7 +214,7 @@ class StateCodecTest {
         assertThatThrownBy(() -> StateCodec.decodeChange(newer))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage(
-                        "a change of the kind 'bless-cluster', which this version does not know: upgrade this node");
+                        "cannot decode a change of unknown kind 'bless-cluster': upgrade this node");
     }
 
     @Test

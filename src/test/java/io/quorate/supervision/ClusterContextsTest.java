@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Diagnoses that need more than one topology, or the stored state. */
+/** Tests diagnoses that depend on a second topology or on the replicated state. */
 class ClusterContextsTest {
 
     private static final InstanceKey DB1 = Topologies.key("db1");

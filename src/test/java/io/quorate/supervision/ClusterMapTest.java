@@ -74,7 +74,6 @@ class ClusterMapTest {
         assertThat(map.clusterOf(key("b"))).isEmpty();
     }
 
-    /** After any moves, each cluster is named after one of its members. */
     @Test
     void everyServerIsInTheClusterOfItsSourceAfterAnyMoves() {
         long seed = TestSeed.get();

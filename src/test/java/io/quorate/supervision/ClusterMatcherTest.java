@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** In {@code observed("db1", primaryState, "db1 db2 -db3")}, a minus marks an unreachable server. */
+/** In a member list such as {@code "db1 db2 -db3"}, a minus sign marks an unreachable server. */
 class ClusterMatcherTest {
 
     private final AtomicInteger idCounter = new AtomicInteger();

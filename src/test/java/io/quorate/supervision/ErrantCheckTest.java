@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** The errant transactions of db3. Promotions take place at {@link Topologies#NOW}. */
+/** Tests which transactions of db3 count as errant. Promotions take place at {@link Topologies#NOW}. */
 class ErrantCheckTest {
 
     private static final InstanceKey DB3 = Topologies.key("db3");

@@ -26,7 +26,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The routing of multi-source replicas to their clusters. */
+/**
+ * Tests the routing of multi-source replicas. The server {@code both} belongs to the clusters {@code shop} and
+ * {@code users}. A server's home cluster is the one in which a lookup by server key finds it.
+ */
 class MultiSourceRoutingTest {
 
     private final RecordingProbers probers = new RecordingProbers();
@@ -131,19 +134,19 @@ class MultiSourceRoutingTest {
         Set<InstanceKey> sources = new HashSet<>();
         Set<String> expected = new HashSet<>();
         probes.forEach((key, observation) -> {
-            expected.add(key + " at home in " + root(key));
+            expected.add(key + " has the home cluster " + root(key));
             for (ReplicationChannel channel :
                     observation.instance().map(Instance::channels).orElseThrow()) {
                 sources.add(channel.source());
-                expected.add(channel.source() + " at home in " + root(channel.source()));
+                expected.add(channel.source() + " has the home cluster " + root(channel.source()));
                 if (!root(channel.source()).equals(root(key))) {
-                    expected.add(key + " also in " + root(channel.source()));
+                    expected.add(key + " is also in " + root(channel.source()));
                 }
             }
         });
         Set<String> actual = new HashSet<>();
         routed.forEach((name, members) -> members.forEach((key, view) -> {
-            actual.add(key + (view.isHome() ? " at home in " : " also in ") + name);
+            actual.add(key + (view.isHome() ? " has the home cluster " : " is also in ") + name);
             view.upstream().ifPresent(source -> assertThat(members).containsKey(source));
         }));
         assertThat(actual).isEqualTo(expected);

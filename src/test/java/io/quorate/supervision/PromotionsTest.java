@@ -18,7 +18,7 @@ class PromotionsTest {
     private final FakeLog log = new FakeLog();
     private final PastRecoveries pastRecoveries = new PastRecoveries(log);
 
-    /** The corrected observation of db2, which replaced its source db1 at {@link Topologies#NOW}. */
+    /** The observation of db2, adjusted for recorded promotions. Promotions take place at {@link Topologies#NOW}. */
     private Observation withoutReplacedSource(String flags) {
         Observation observation = Topologies.parse("db1 timeout\n+ db2 " + flags)
                 .member(Topologies.key("db2"))

@@ -44,7 +44,7 @@ final class RecordingProbers implements Probers {
     @Override
     public void setSource(InstanceKey server, boolean isSource) {
         if (!(isSource ? pinged.add(server) : pinged.remove(server))) {
-            throw new IllegalStateException("redundant request for " + server);
+            throw new IllegalStateException("redundant setSource call for " + server);
         }
     }
 

@@ -19,7 +19,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The role of a restarted primary is kept in the replicated state until it is restored. */
+/** The settings that a primary loses in a restart (its role) are stored in a tag until they are restored. */
 class RestartedPrimaryTest {
 
     private static final InstanceKey DB1 = Topologies.key("db1");
@@ -36,7 +36,9 @@ class RestartedPrimaryTest {
         observe(LOSSLESS);
     }
 
-    /** Each probe is a minute after the last, and is seen by another process. */
+    /**
+     * Probes one minute after the previous probe. Uses a new {@link LastKnownTopology}, as if the node had restarted.
+     */
     private void observe(String topologyText) {
         new LastKnownTopology(
                         log, (server, seenAt) -> LastKnownServer.of(server, seenAt, List.of(), List.of()), any -> {})

@@ -27,7 +27,7 @@ final class SupervisionFixtures {
         return new Supervisors.Options(filters, () -> housekeeping, node -> false, listener);
     }
 
-    /** For a node that started ten minutes ago. */
+    /** Creates the services of a node that started ten minutes ago. */
     static SupervisionServices of(RecoveryServices services, Probers probers, Agreement agreement) {
         InstantSource clock = services.tasks();
         NodeFacts node = new NodeFacts("n1", "0".repeat(64), "1", "quorate.db", clock.instant(), Optional.empty());
@@ -39,7 +39,7 @@ final class SupervisionFixtures {
                 readModel,
                 services,
                 new RecoveryRunner(services, context -> {
-                    throw new UnsupportedOperationException("these tests interrupt no takeover");
+                    throw new UnsupportedOperationException("these tests never resume an interrupted takeover");
                 }),
                 new ForcedReconnects(services),
                 () -> Duration.ofDays(1),

@@ -58,7 +58,7 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/** When a supervisor starts recoveries, and in which order. */
+/** Tests when a supervisor starts recoveries, and in which order. */
 class SupervisorTest {
 
     private static final String TOPOLOGY = """
@@ -170,7 +170,7 @@ class SupervisorTest {
         return Supervisor.start(topology.name(), supervisionServices(topology), mailbox, () -> {});
     }
 
-    /** Includes the routing, which is what resumes interrupted recoveries. */
+    /** Starts the full {@link Supervisors}, because that class resumes interrupted recoveries. */
     private Supervisors supervisors(Topology topology) {
         log.propose(new FleetChange.Discover(
                 topology.members().stream().map(Member::key).collect(Collectors.toCollection(TreeSet::new))));
@@ -188,7 +188,7 @@ class SupervisorTest {
         topology.members().forEach(member -> supervisor.observe(member.observation(), Optional.empty()));
     }
 
-    /** Returns once the observation has been reviewed. */
+    /** Returns once the supervisor has analyzed and published the observation. */
     private static Observation review(Supervisor supervisor, Observation observation) {
         CompletableFuture<Observation> published = new CompletableFuture<>();
         supervisor.observe(observation, Optional.of(published::complete));
@@ -262,7 +262,7 @@ class SupervisorTest {
         assertThat(first).isCompletedWithValue("late");
     }
 
-    /** The leader votes FAILED, one node REACHED, and the third as given. */
+    /** The leader votes FAILED, the second node votes REACHED, and the third node casts {@code thirdVote}. */
     private record FixedVotes(AtomicReference<Vote.State> thirdVote) implements Agreement {
         @Override
         public Set<String> votedCodes() {
@@ -375,7 +375,7 @@ class SupervisorTest {
         awaitSuccessfulSecondRecovery();
     }
 
-    /** At first the failure may result only from probes that ran at different times. */
+    /** A mismatch that has just appeared may only be the result of probes that ran at different times. */
     @Test
     void aFailureWithNoSettingToChangeIsRecordedOnlyIfItPersists() {
         enforcesExactSemiSync = true;

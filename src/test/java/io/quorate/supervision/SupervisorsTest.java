@@ -36,7 +36,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/** Which servers are monitored, and what is routed to their clusters. */
+/** Tests which servers are monitored, and what is routed to their clusters. */
 class SupervisorsTest {
 
     private static final InstanceKey DB1 = new InstanceKey("db1", 3306);

@@ -59,7 +59,7 @@ final class AnalysisJson implements Json.Body {
             Collection<InstanceKey> keys, int count, int valid, int replicating, int failingToConnect, int downtimed) {}
 
     /**
-     * Whether the valid direct replicas all use Pseudo-GTID, MySQL GTIDs or MariaDB GTIDs, or are all binlog servers.
+     * Whether the reachable direct replicas all use Pseudo-GTID, MySQL GTIDs or MariaDB GTIDs, or are all binlog servers.
      */
     record ReplicaTraits(boolean pseudoGtid, boolean oracleGtid, boolean mariaDbGtid, boolean binlogServers) {}
 

@@ -10,7 +10,8 @@ import java.io.IOException;
  * @param name the primary's {@code host:port}
  * @param alias the cluster name if there is no alias
  * @param domain the name under which applications reach the primary; may be empty
- * @param lagSeconds the highest known lag of the control replicas for schema changes; 0 if unknown
+ * @param lagSeconds the highest known lag among the replicas that online schema changes use for throttling; 0 if
+ *     unknown
  * @param recoversPrimary whether a failed primary is recovered automatically
  * @param recoversIntermediate whether a failed intermediate source is recovered automatically
  */

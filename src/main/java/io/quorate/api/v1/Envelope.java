@@ -27,13 +27,13 @@ public final class Envelope {
      */
     public static Optional<String> toHam4db(String envelopeJson, int status, boolean keepsDetails) {
         // This search cannot match inside the message text, because quotes are escaped there.
-        int details = envelopeJson.indexOf("\",\"Details\":");
-        if (!envelopeJson.startsWith("{\"Code\":\"") || details < 0) {
+        int detailsIndex = envelopeJson.indexOf("\",\"Details\":");
+        if (!envelopeJson.startsWith("{\"Code\":\"") || detailsIndex < 0) {
             return Optional.empty();
         }
-        String before = envelopeJson.substring(1, keepsDetails ? envelopeJson.lastIndexOf('}') : details + 1);
+        String before = envelopeJson.substring(1, keepsDetails ? envelopeJson.lastIndexOf('}') : detailsIndex + 1);
         return Optional.of("{\"HttpStatus\":" + status + "," + before + ",\"Detail\":"
-                + envelopeJson.substring(details + "\",\"Details\":".length()));
+                + envelopeJson.substring(detailsIndex + "\",\"Details\":".length()));
     }
 
     private static Json.Body envelope(String code, String message, Json.Body details) {

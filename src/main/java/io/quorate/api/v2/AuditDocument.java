@@ -15,7 +15,7 @@ public record AuditDocument(
 
         @ApiDoc("The affected server, if any.") Optional<String> instance,
 
-        @ApiDoc("User, address, or both; null when neither is known.")
+        @ApiDoc("Who made the change: a user name, an address or both; null when neither is known.")
         Optional<String> by,
 
         String message) {

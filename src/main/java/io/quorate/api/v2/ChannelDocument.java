@@ -33,7 +33,7 @@ public record ChannelDocument(
         Optional<Coordinates> relay,
 
         Optional<String> retrievedGtids,
-        @ApiDoc("Null while it is not known.") Optional<Long> lagSeconds,
+        @ApiDoc("The replication lag; null if unknown.") Optional<Long> lagSeconds,
 
         @ApiDoc("The configured replication delay; 0 for none.")
         long delaySeconds,

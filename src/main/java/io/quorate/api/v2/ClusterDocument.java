@@ -32,12 +32,12 @@ public record ClusterDocument(
         String health,
 
         @ApiDoc("Null when no primary is known.") Optional<String> primary,
-        @ApiDoc("How many servers it has.") int size,
+        @ApiDoc("The number of servers in the cluster.") int size,
 
         @ApiDoc("The number of servers with a problem and no downtime.")
         int troubled,
 
-        @ApiDoc("Null if none is active.") Optional<ClusterDowntimeDocument> downtime,
+        @ApiDoc("The cluster's active downtime; null if there is none.") Optional<ClusterDowntimeDocument> downtime,
 
         @ApiDoc("Whether a failed primary is recovered automatically.")
         boolean recoversPrimary,
@@ -50,7 +50,7 @@ public record ClusterDocument(
     @ApiDoc("Two clusters claim one alias. The current holder keeps it.")
     public record Dispute(
             @ApiDoc("The alias.") String alias,
-            @ApiDoc("The name of the cluster that has it.") String holder,
+            @ApiDoc("The name of the cluster that holds the alias.") String holder,
 
             @ApiDoc("The conflict and its remedy.") String sentence) {}
 

@@ -18,14 +18,14 @@ public record DiagnosisDocument(
         String instance,
         String cluster,
         String clusterAlias,
-        @ApiDoc("One sentence.") String description,
+        @ApiDoc("The problem, in one sentence.") String description,
 
         @ApiDoc("Whether the diagnosis allows automatic recovery.")
         boolean isActionable,
 
         @ApiDoc("The action that the evidence allows.") String action,
 
-        @ApiDoc("Why the leader does not act; null if nothing blocks it, and on followers.")
+        @ApiDoc("Why the leader does not start a recovery; null if nothing blocks the recovery, and on followers.")
         Optional<String> refusal,
 
         @ApiDoc("A downtime suppresses automatic recovery.") boolean isDowntimed,

@@ -47,7 +47,7 @@ public final class DocumentCodec {
                         new Jdk8Module(),
                         new JavaTimeModule(),
                         new ParameterNamesModule(),
-                        enumNames(),
+                        lowerCaseEnumModule(),
                         new WallTimeModule())
                 .defaultSetterInfo(JsonSetter.Value.forContentNulls(Nulls.FAIL))
                 .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS)
@@ -72,7 +72,7 @@ public final class DocumentCodec {
         return mapper;
     }
 
-    private static SimpleModule enumNames() {
+    private static SimpleModule lowerCaseEnumModule() {
         return new SimpleModule().addSerializer(new LowerCaseEnumSerializer());
     }
 
@@ -98,7 +98,7 @@ public final class DocumentCodec {
         try {
             return MAPPER.writeValueAsBytes(document);
         } catch (JsonProcessingException e) {
-            throw new UncheckedIOException("writing JSON to memory", e);
+            throw new UncheckedIOException("could not write JSON to memory", e);
         }
     }
 
@@ -113,11 +113,11 @@ public final class DocumentCodec {
     /** @throws InvalidBodyException with a message that names the invalid field */
     public static <T> T read(byte[] body, Class<T> type) {
         try {
-            T read = MAPPER.readValue(body, type);
-            if (read == null) {
+            T document = MAPPER.readValue(body, type);
+            if (document == null) {
                 throw new InvalidBodyException("the body is null; expected an object");
             }
-            return read;
+            return document;
         } catch (MismatchedInputException e) {
             throw new InvalidBodyException(fieldPath(e) + explanation(e));
         } catch (IOException e) {
@@ -142,7 +142,7 @@ public final class DocumentCodec {
         }
         if (e instanceof InvalidFormatException invalid
                 && invalid.getTargetType().isEnum()) {
-            return "it is '" + invalid.getValue() + "'; expected one of " + enumNames(invalid.getTargetType());
+            return "the value is '" + invalid.getValue() + "'; expected one of " + enumNames(invalid.getTargetType());
         }
         // Jackson's own message would expose Java class names.
         return "the value is missing or has the wrong type";

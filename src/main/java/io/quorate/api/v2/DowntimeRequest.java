@@ -3,14 +3,14 @@ package io.quorate.api.v2;
 import java.time.Instant;
 import java.util.Optional;
 
-@ApiDoc("The duration, owner and reason.")
+@ApiDoc("A request to begin a downtime or maintenance, with its duration, owner and reason.")
 public record DowntimeRequest(
         String reason,
 
-        @ApiDoc("The caller's name, or this node's, when left out.")
+        @ApiDoc("Defaults to the caller's name, or else to this node's name.")
         Optional<String> owner,
 
-        @ApiDoc("10 minutes when neither this nor 'until' is given.")
+        @ApiDoc("Defaults to 10 minutes if 'until' is also omitted.")
         Optional<Long> durationSeconds,
 
         Optional<Instant> until) {}

@@ -8,11 +8,11 @@ public record FenceDocument(
         String instance,
         @ApiDoc("The current primary of its cluster.") String primary,
 
-        @ApiDoc("Whether it has been seen read-only since the failover. If not, it may still accept writes.")
+        @ApiDoc("Whether the server has been seen read-only since the failover. If not, it may still accept writes.")
         boolean isConfirmed,
 
-        @ApiDoc("When its status last changed.") Instant since,
-        @ApiDoc("The uid of the recovery that fenced it.") String recovery) {
+        @ApiDoc("When the server's status last changed.") Instant since,
+        @ApiDoc("The UID of the recovery that fenced the server.") String recovery) {
 
     public static FenceDocument of(ServerStatus status) {
         return new FenceDocument(

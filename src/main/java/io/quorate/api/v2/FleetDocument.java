@@ -20,7 +20,7 @@ public record FleetDocument(
             String version,
             boolean isHealthy,
 
-            @ApiDoc("Why it is not healthy; null when it is.")
+            @ApiDoc("Why the node is unhealthy; null if it is healthy.")
             Optional<String> trouble,
 
             boolean isLeader,
@@ -38,7 +38,7 @@ public record FleetDocument(
 
             @ApiDoc("healthy, degraded or failing.") String health,
             String domain,
-            @ApiDoc("Null when there is none.") Optional<String> primary,
+            @ApiDoc("Null if no primary is known.") Optional<String> primary,
             boolean recoversPrimary,
 
             @ApiDoc("Null unless a recovery separated these servers from their cluster.")
@@ -54,10 +54,10 @@ public record FleetDocument(
             String severity,
             String description,
 
-            @ApiDoc("What is done about it, or why nothing is.")
+            @ApiDoc("The action that is taken, or the reason for taking no action.")
             String action,
 
-            @ApiDoc("Why it was not recovered; null when nothing was refused.")
+            @ApiDoc("Why a recovery was refused; null if no recovery was refused.")
             Optional<String> refusal,
 
             boolean isDowntimed,
@@ -99,7 +99,7 @@ public record FleetDocument(
     public record FleetChannel(
             String io,
             String sql,
-            @ApiDoc("Null when there is none.") Optional<String> error,
+            @ApiDoc("The I/O or SQL thread's error, if any.") Optional<String> error,
             boolean isDetached,
             long delaySeconds) {}
 
@@ -107,11 +107,11 @@ public record FleetDocument(
     public record FleetNote(
             String owner,
             String reason,
-            @ApiDoc("Null when it has no end.") Optional<Instant> until) {}
+            @ApiDoc("The end time; null if the period does not expire.") Optional<Instant> until) {}
 
     @ApiDoc("The status of a former primary or lost replica.")
     public record FleetLeftBehind(
-            @ApiDoc("The current primary of the cluster that it belongs to.")
+            @ApiDoc("The current primary of the server's cluster.")
             String primary,
 
             @ApiDoc("fence_pending, fenced, unverified or lost.")

@@ -7,7 +7,7 @@ import java.util.Optional;
 
 @ApiDoc("The state of an orchestrator or ham4db installation. Servers are written as host:port.")
 public record ImportRequest(
-        @ApiDoc("Where the state was read; for the audit.") String source,
+        @ApiDoc("Where the state was read from; recorded in the audit log.") String source,
         boolean recoveriesDisabled,
         List<String> servers,
         List<ImportedAlias> aliases,
@@ -26,7 +26,7 @@ public record ImportRequest(
             String cluster,
             String alias,
 
-            @ApiDoc("Whether DetectClusterAliasQuery returned it.")
+            @ApiDoc("Whether DetectClusterAliasQuery returned the alias.")
             boolean isDetected) {}
 
     @ApiDoc("A downtime or maintenance.")
@@ -44,7 +44,7 @@ public record ImportRequest(
     @ApiDoc("The host name that replicas use for a server.")
     public record ImportedHostname(String server, String hostname) {}
 
-    @ApiDoc("A recovery that the other program ran.")
+    @ApiDoc("A recovery that orchestrator or ham4db ran.")
     public record ImportedRecovery(
             String uid,
             String server,
@@ -53,12 +53,12 @@ public record ImportRequest(
             String alias,
             String node,
             Instant startedAt,
-            @ApiDoc("Null if it has not finished.") Optional<Instant> endedAt,
+            @ApiDoc("Null if the recovery has not finished.") Optional<Instant> endedAt,
 
-            @ApiDoc("Whether it still blocked other recoveries.")
+            @ApiDoc("Whether the recovery still blocked other recoveries.")
             boolean isActive,
 
-            @ApiDoc("Null unless it succeeded.") Optional<String> successor,
+            @ApiDoc("Null unless the recovery succeeded.") Optional<String> successor,
             List<String> replicas,
             List<String> lostReplicas,
             List<String> errors,

@@ -14,7 +14,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-@ApiDoc("A MySQL server: its place in the topology, health, probed state and metadata.")
+@ApiDoc("A MySQL server: its position in the topology, health, probed state and metadata.")
 public record InstanceDocument(
         @ApiDoc("host:port, which identifies the server.") String key,
         String host,
@@ -45,11 +45,11 @@ public record InstanceDocument(
         Reach reach,
         PlaceDocument place,
 
-        @ApiDoc("The effective rule: registered, else from DetectPromotionRuleQuery, else neutral.")
+        @ApiDoc("The registered rule if there is one, otherwise the result of DetectPromotionRuleQuery, or neutral.")
         PromotionRule promotionRule,
 
         NotesDocument notes,
-        @ApiDoc("Null when it was never reached.") Optional<ServerDocument> server) {
+        @ApiDoc("Null if the server was never reached.") Optional<ServerDocument> server) {
 
     @ApiDoc("The latest probes of a server.")
     public record Reach(

@@ -13,15 +13,15 @@ public record NodeDocument(
         @ApiDoc("Where the node stores its state.") String database,
         Instant startedAt,
         boolean isHealthy,
-        @ApiDoc("Why it is not healthy; null when it is.") Optional<String> trouble,
+        @ApiDoc("Why the node is unhealthy; null if it is healthy.") Optional<String> trouble,
         boolean isLeader,
         @ApiDoc("Null while no leader is known.") Optional<String> leader,
-        @ApiDoc("Grows with each new leadership.") long epoch,
+        @ApiDoc("Increases each time a leader is elected.") long epoch,
 
         @ApiDoc("Whether ObserveOnly keeps the node from changing anything.")
         boolean isObserveOnly,
 
-        @ApiDoc("The health checks that the node fails, worst first. Not every one makes it unhealthy.")
+        @ApiDoc("The health checks that the node fails, worst first. Some do not make the node unhealthy.")
         List<NodeProblem> problems) {
 
     public static NodeDocument of(NodeFacts node, Leadership leadership) {

@@ -16,7 +16,7 @@ public record NodeGroupDocument(
         @ApiDoc("Leader, Follower, Candidate or Learner.") String role,
         boolean healthy,
         long term,
-        @ApiDoc("Null while none is known.") Optional<String> leader,
+        @ApiDoc("Null while no leader is known.") Optional<String> leader,
         @ApiDoc("The leader's HTTP address.") Optional<String> leaderUri,
         Optional<String> leadingSince,
 

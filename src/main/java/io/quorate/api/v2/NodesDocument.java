@@ -10,9 +10,9 @@ import java.util.Optional;
 public record NodesDocument(
         String self,
         Optional<String> leader,
-        @ApiDoc("leader or quorum, as set on the leader.") String failureAgreement,
+        @ApiDoc("Who must confirm a failure, as configured on the leader: 'leader' or 'quorum'.") String failureAgreement,
 
-        @ApiDoc("all or shared, as set on the answering node.")
+        @ApiDoc("How probes are assigned to nodes, as configured on the responding node: 'all' or 'shared'.")
         String probeAssignment,
 
         List<String> warnings,
@@ -24,31 +24,31 @@ public record NodesDocument(
             boolean leads,
             boolean voter,
 
-            @ApiDoc("The leader has heard from it recently.")
+            @ApiDoc("Whether the leader has had recent contact with the node.")
             boolean active,
 
             Optional<String> dataCenter,
 
-            @ApiDoc("Its Akka Cluster status, such as up, joining or down.")
+            @ApiDoc("The node's Akka Cluster status, such as up, joining or down.")
             Optional<String> membership,
 
-            @ApiDoc("According to Akka Cluster's failure detector.")
+            @ApiDoc("Whether Akka Cluster's failure detector considers the node reachable.")
             Optional<Boolean> reachable,
 
-            @ApiDoc("The number of log entries that it lacks.")
+            @ApiDoc("The number of Raft log entries that the node lacks.")
             Optional<Long> logLag,
 
-            @ApiDoc("It can confirm a failure now.") boolean canVote,
+            @ApiDoc("Whether the node can currently confirm a failure.") boolean canVote,
 
-            @ApiDoc("It cannot reach most servers, while a majority of the nodes can.")
+            @ApiDoc("Whether the node cannot reach most servers, while a majority of the nodes can.")
             boolean impaired,
 
-            @ApiDoc("The number of servers assigned to it.") Optional<Integer> probedServers,
+            @ApiDoc("The number of servers assigned to the node.") Optional<Integer> probedServers,
 
-            @ApiDoc("The fraction of all servers that is assigned to it; 0 when unknown.")
+            @ApiDoc("The fraction of all servers that is assigned to the node; 0 when unknown.")
             double probeShare,
 
-            @ApiDoc("How far its wall clock is ahead of the answering node's; negative if it is behind.")
+            @ApiDoc("How far the node's wall clock is ahead of the answering node's; negative if it is behind.")
             Optional<Long> clockSkewMillis) {
 
         static NodeStatus of(NodesReport.Entry entry, NodesReport report) {

@@ -15,12 +15,12 @@ public record NotesDocument(
 
         @ApiDoc("The cluster's downtime, if active.") Optional<ClusterDowntimeDocument> clusterDowntime,
 
-        @ApiDoc("Null when it is not in maintenance now.") Optional<MaintenanceDocument> maintenance,
+        @ApiDoc("Null if the server is not in maintenance.") Optional<MaintenanceDocument> maintenance,
 
-        @ApiDoc("The rule that was registered; null when none was.")
+        @ApiDoc("The registered promotion rule; null if there is none.")
         Optional<PromotionRule> registeredPromotionRule,
 
-        @ApiDoc("Tag to value; the value may be empty.") Map<String, String> tags,
+        @ApiDoc("Tag values by name; a value may be empty.") Map<String, String> tags,
 
         @ApiDoc("The host name that replicas use for this source, if overridden.")
         Optional<String> advertisedHost) {

@@ -10,9 +10,9 @@ import java.util.Optional;
 public record OperationDocument(
         @ApiDoc("The name to use in a request.") String operation,
         String summary,
-        @ApiDoc("The role of 'instance'.") String instance,
+        @ApiDoc("What the request's 'instance' field means for this operation.") String instance,
 
-        @ApiDoc("The role of 'target'; null if the operation takes none.")
+        @ApiDoc("What the request's 'target' field means; null if the operation takes no target.")
         Optional<String> target,
 
         @ApiDoc("Whether 'target' is required.") boolean needsTarget,
@@ -41,7 +41,7 @@ public record OperationDocument(
             @ApiDoc("The plan ID from a dry run; the request is refused if the plan has changed.")
             Optional<String> planId) {}
 
-    @ApiDoc("What would be done; nothing was changed.")
+    @ApiDoc("The plan that a dry run returns; no server was changed.")
     public record PlanDocument(
             @ApiDoc("Repeat the request with this ID and without dryRun to run exactly this plan.")
             String planId,
@@ -75,7 +75,7 @@ public record OperationDocument(
             String instance,
             String what,
 
-            @ApiDoc("In the server's own dialect, without secrets; empty for a wait.")
+            @ApiDoc("The SQL statements in the server's dialect, without secrets; empty for a step that only waits.")
             List<String> statements) {
 
         static PlannedStep of(Preview.Line line) {
@@ -83,7 +83,7 @@ public record OperationDocument(
         }
     }
 
-    @ApiDoc("A server and an explanation.")
+    @ApiDoc("A server that was skipped or failed, with the reason.")
     public record Left(String instance, String reason) {
 
         public static List<Left> of(Map<InstanceKey, String> reasons) {
@@ -93,10 +93,10 @@ public record OperationDocument(
         }
     }
 
-    @ApiDoc("What was done.")
+    @ApiDoc("The outcome of an operation.")
     public record OutcomeDocument(
             String operation,
-            @ApiDoc("Every step was done.") boolean isDone,
+            @ApiDoc("Whether every step completed.") boolean isDone,
 
             @ApiDoc("Servers that now replicate from the intended source.")
             List<String> moved,

@@ -46,7 +46,7 @@ public record OutlookDocument(
             String question,
             Check.Result result,
 
-            @ApiDoc("One sentence with the values that decided.")
+            @ApiDoc("One sentence with the observed values that determined the result.")
             String seen,
 
             @ApiDoc("The configuration keys or command that control the precondition, if any.")

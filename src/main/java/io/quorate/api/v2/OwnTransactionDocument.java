@@ -16,7 +16,7 @@ public record OwnTransactionDocument(
         @ApiDoc("In order, without semicolons. Row changes are BINLOG statements with an explanatory comment.")
         List<String> statements,
 
-        @ApiDoc("Why it cannot be given as statements; null when it can.")
+        @ApiDoc("Why the transaction cannot be converted to statements; null if it was converted.")
         Optional<String> trouble) {
 
     public static OwnTransactionDocument of(TransactionScript script) {

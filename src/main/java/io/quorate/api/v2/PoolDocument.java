@@ -16,7 +16,7 @@ public record PoolDocument(
         @ApiDoc("The highest known lag of the reachable members, if any.")
         Optional<Long> lagSeconds) {
 
-    @ApiDoc("The members of a pool; they replace those it had.")
+    @ApiDoc("The new members of a pool, which replace its current members.")
     public record PoolRequest(
-            @ApiDoc("host:port of each; at least one.") List<String> instances) {}
+            @ApiDoc("The host:port of each member; must not be empty.") List<String> instances) {}
 }

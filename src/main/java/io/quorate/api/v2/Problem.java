@@ -8,12 +8,12 @@ public record Problem(
         @ApiDoc("urn:quorate:problem: followed by a stable code. Programs should match on this field.")
         String type,
 
-        @ApiDoc("The kind of problem, the same each time.") String title,
+        @ApiDoc("A short summary that is the same for every problem of this type.") String title,
         @ApiDoc("The HTTP status.") int status,
 
         @ApiDoc("The cause of this occurrence.") String detail,
 
-        @ApiDoc("What to do about it.") String remedy,
+        @ApiDoc("How to resolve the problem.") String remedy,
 
         @ApiDoc("The request ID of a change; retries with this ID take effect once. Null for reads.")
         Optional<String> requestId) {

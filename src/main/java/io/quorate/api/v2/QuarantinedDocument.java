@@ -5,7 +5,7 @@ import io.quorate.readmodel.QuarantinedServer;
 @ApiDoc("A server that returned after a recovery with errant transactions.")
 public record QuarantinedDocument(
         String instance,
-        @ApiDoc("The server that replaced it.") String successor,
+        @ApiDoc("The current primary of the server's cluster.") String successor,
 
         @ApiDoc("The errant GTID set.") String transactions,
 
@@ -13,7 +13,7 @@ public record QuarantinedDocument(
 
         @ApiDoc("Whether the server is read-only.") boolean isReadOnly,
 
-        @ApiDoc("The recovery that left it behind.") String recovery) {
+        @ApiDoc("The UID of the recovery that separated the server from its cluster.") String recovery) {
 
     public static QuarantinedDocument of(QuarantinedServer found) {
         return new QuarantinedDocument(

@@ -35,7 +35,7 @@ public final class QueryDocuments {
             @ApiDoc("file:position of the next event; null if not requested or there is none.")
             Optional<String> next) {}
 
-    @ApiDoc("How long one probe of this node took.")
+    @ApiDoc("The duration of one probe that this node ran.")
     public record ProbeDocument(
             Instant at,
             String instance,

@@ -32,7 +32,7 @@ public record ReadinessDocument(
             String cluster,
             String alias,
 
-            @ApiDoc("left_alone is a cluster with a downtime, or a lone server with one, such as a replaced primary.")
+            @ApiDoc("left_alone means that the cluster, or its only server (such as a replaced primary), is downtimed.")
             Readiness.State state,
 
             @ApiDoc("The expected successor, or why there is none.")
@@ -41,7 +41,7 @@ public record ReadinessDocument(
             @ApiDoc("The first failed precondition, if any.")
             Optional<Gate> obstacle,
 
-            @ApiDoc("What to do about it; null when there is nothing to be done.")
+            @ApiDoc("How to make the cluster ready; null if no action applies.")
             Optional<String> remedy,
 
             @ApiDoc("Null when no primary is known.") Optional<String> primary,

@@ -9,7 +9,7 @@ public record ReadinessNodes(
         @ApiDoc("The number of nodes, without Raft learners.")
         int total,
 
-        @ApiDoc("The nodes that could run a failover as the leader.")
+        @ApiDoc("The number of nodes that could run a failover as the leader.")
         int able,
 
         @ApiDoc("Whether enough nodes work for a failover now.")
@@ -18,14 +18,14 @@ public record ReadinessNodes(
         @ApiDoc("How many more nodes may fail before no failover is possible.")
         int survivableFailures,
 
-        @ApiDoc("The nodes that are counted in total but not in able.")
+        @ApiDoc("The voting nodes that could not run a failover.")
         List<UnableNode> unable) {
 
     @ApiDoc("A node that could not run a failover.")
     public record UnableNode(
             String id,
 
-            @ApiDoc("Whether the leader has heard from the node recently.")
+            @ApiDoc("Whether the leader has had recent contact with the node.")
             boolean isActive,
 
             List<NodeProblem> problems) {}

@@ -20,15 +20,15 @@ public record RecoveryDocument(
         @ApiDoc("Globally unique.") String uid,
         RecoveryKind kind,
         FailureDocument failure,
-        @ApiDoc("The node that runs it.") String node,
+        @ApiDoc("The node that runs the recovery.") String node,
         @ApiDoc("The detection that led to the recovery.") long detectionId,
         Instant startedAt,
-        @ApiDoc("Null while it runs.") Optional<Instant> endedAt,
+        @ApiDoc("Null while the recovery runs.") Optional<Instant> endedAt,
 
-        @ApiDoc("Until when it blocks further automatic recoveries of its cluster, unless acknowledged.")
+        @ApiDoc("The recovery blocks further automatic recoveries of its cluster until this time, unless acknowledged.")
         Instant activeUntil,
 
-        @ApiDoc("Null while it runs.") Optional<ResultDocument> result,
+        @ApiDoc("Null while the recovery runs.") Optional<ResultDocument> result,
         @ApiDoc("Null until acknowledged.") Optional<AcknowledgementDocument> acknowledgement) {
 
     @ApiDoc("What failed, as it was diagnosed at that time.")
@@ -60,7 +60,7 @@ public record RecoveryDocument(
         }
     }
 
-    @ApiDoc("How it ended.")
+    @ApiDoc("The result of a recovery.")
     public record ResultDocument(
             boolean isSuccessful,
             @ApiDoc("Null when nothing was promoted.") Optional<String> successor,
@@ -86,12 +86,12 @@ public record RecoveryDocument(
     }
 
     @ApiDoc(
-            "Transactions that the failed primary executed and no reachable replica received. Transactions after the given time are unknown and may also be lost.")
+            "Transactions that the failed primary executed and no reachable replica received. Transactions committed after they were observed are unknown and may also be lost.")
     public record LossDocument(
             @ApiDoc("A GTID set or, without GTIDs, a range of the primary's binary log.")
             String transactions,
 
-            @ApiDoc("How many; null without GTIDs.") Optional<Long> count,
+            @ApiDoc("The number of transactions; null without GTIDs.") Optional<Long> count,
 
             @ApiDoc("When the transactions were observed.") Instant executedBy) {}
 
@@ -114,18 +114,18 @@ public record RecoveryDocument(
         }
     }
 
-    @ApiDoc("A failure that was noticed and registered; hooks ran for it once.")
+    @ApiDoc("A detected failure. The detection hooks ran once for it.")
     public record DetectionDocument(
             long id,
             FailureDocument failure,
-            @ApiDoc("A recovery could follow.") boolean isActionable,
+            @ApiDoc("Whether the failure justified a recovery.") boolean isActionable,
             String node,
             Instant at,
 
-            @ApiDoc("Until when the same failure is not registered again.")
+            @ApiDoc("The same failure is not recorded again before this time.")
             Instant activeUntil,
 
-            @ApiDoc("The recovery that followed; null when none did.")
+            @ApiDoc("The UID of the recovery that followed; null if there was none.")
             Optional<String> recoveryUid) {
 
         public static DetectionDocument of(DetectionRecord detection) {
@@ -153,7 +153,7 @@ public record RecoveryDocument(
             @ApiDoc("The earlier recovery to acknowledge; null if the block has another cause.")
             Optional<Long> blockingRecoveryId,
 
-            @ApiDoc("One sentence.") String reason) {
+            @ApiDoc("Why the recovery is blocked.") String reason) {
 
         public static BlockedDocument of(BlockedRecovery blocked) {
             return new BlockedDocument(

@@ -9,7 +9,7 @@ public record RestoreDocument(
         @ApiDoc("When the backup was taken.") Instant takenAt,
         @ApiDoc("Entries written from the backup.") Map<String, Integer> restored,
 
-        @ApiDoc("Entries removed because the backup lacks them; only with replace.")
+        @ApiDoc("Entries removed because the backup lacks them; only with the 'replace' option.")
         Map<String, Integer> removed,
 
         @ApiDoc("Entries that differ from the backup and were left as they are.")

@@ -111,9 +111,9 @@ public final class Schemas {
         Map<String, Object> nullable = new LinkedHashMap<>(schema);
         nullable.put("type", List.of(type, "null"));
         if (schema.get("enum") instanceof List<?> names) {
-            List<Object> orNull = new ArrayList<>(names);
-            orNull.add(null);
-            nullable.put("enum", orNull);
+            List<Object> namesWithNull = new ArrayList<>(names);
+            namesWithNull.add(null);
+            nullable.put("enum", namesWithNull);
         }
         return nullable;
     }
@@ -122,7 +122,7 @@ public final class Schemas {
         String name = name(type, typeArguments);
         Class<?> other = types.putIfAbsent(name, type);
         if (other != null && other != type) {
-            throw new IllegalStateException("two records are called " + name + ": " + other + " and " + type);
+            throw new IllegalStateException("two records have the schema name " + name + ": " + other + " and " + type);
         }
         if (!components.containsKey(name)) {
             components.put(name, Map.of());

@@ -14,11 +14,11 @@ public record ServerDocument(
         @ApiDoc("MySQL, MariaDB, Percona …") String flavor,
         String version,
         long serverId,
-        @ApiDoc("Null where the server has none.") Optional<String> serverUuid,
+        @ApiDoc("Null if the server has no server_uuid.") Optional<String> serverUuid,
         long uptimeSeconds,
         boolean isReadOnly,
         boolean isSuperReadOnly,
-        @ApiDoc("Null when it keeps no binary log.") Optional<BinaryLogDocument> binaryLog,
+        @ApiDoc("Null if binary logging is disabled.") Optional<BinaryLogDocument> binaryLog,
         GtidDocument gtid,
 
         @ApiDoc("The default channel first; empty if the server is not a replica.")
@@ -32,7 +32,7 @@ public record ServerDocument(
     @ApiDoc("A server's own binary log.")
     public record BinaryLogDocument(
             String format,
-            @ApiDoc("Null where the server has none.") Optional<String> rowImage,
+            @ApiDoc("Null if the server has no binlog_row_image.") Optional<String> rowImage,
 
             @ApiDoc("Whether log_replica_updates is on.") boolean logsReplicaUpdates,
 

@@ -39,17 +39,17 @@ public final class SettingRequests {
     public record AcknowledgementRequest(
             String comment,
 
-            @ApiDoc("The caller's name, or this node's, when left out.")
+            @ApiDoc("Defaults to the caller's name, or else to this node's name.")
             Optional<String> owner) {}
 
-    @ApiDoc("Acknowledges several recoveries. Give exactly one of all, cluster and instance.")
+    @ApiDoc("Acknowledges several recoveries. Set exactly one of 'all', 'cluster' and 'instance'.")
     public record AcknowledgementsRequest(
             String comment,
 
-            @ApiDoc("The caller's name, or this node's, when left out.")
+            @ApiDoc("Defaults to the caller's name, or else to this node's name.")
             Optional<String> owner,
 
-            @ApiDoc("Every recovery.") Optional<Boolean> all,
+            @ApiDoc("Acknowledge every recovery.") Optional<Boolean> all,
 
             @ApiDoc("A cluster's name or alias, current or from before its failover.")
             Optional<String> cluster,
@@ -65,7 +65,7 @@ public final class SettingRequests {
     @ApiDoc("The result of a requested recovery.")
     public record Recovered(String promoted, String message) {}
 
-    @ApiDoc("How many were acknowledged.")
+    @ApiDoc("The number of recoveries that were acknowledged.")
     public record Acknowledged(long count) {}
 
     @ApiDoc("The servers that were changed.")

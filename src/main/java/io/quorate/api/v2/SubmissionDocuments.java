@@ -33,7 +33,7 @@ public final class SubmissionDocuments {
             @ApiDoc("The token is reusable, and its cookies never expire.")
             Optional<Boolean> isReentrant) {}
 
-    @ApiDoc("A new access token; opening /web/access-token?publicToken=… in time gives a cookie.")
+    @ApiDoc("A new access token. Open /web/access-token?publicToken=… before 'usableUntil' to get a cookie.")
     public record AccessTokenDocument(
             String publicToken,
             String owner,

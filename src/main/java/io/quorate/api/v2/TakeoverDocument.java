@@ -21,7 +21,7 @@ public record TakeoverDocument(
             @ApiDoc("host:port of the replica to promote; chosen automatically if omitted.")
             Optional<String> target,
 
-            @ApiDoc("Point the old primary at the new one, but leave it stopped.")
+            @ApiDoc("Point the old primary at the new one, but leave its replication stopped.")
             Optional<Boolean> leaveStopped,
 
             @ApiDoc("The plan ID from a dry run; the request is refused if the plan has changed.")

@@ -27,7 +27,7 @@ public record TopologyDocument(
             @ApiDoc("Null for a primary.") Optional<String> source,
             int depth,
 
-            @ApiDoc("Null in a snapshot, like isReplicating.")
+            @ApiDoc("Null in a snapshot, which records neither reachability nor replication state.")
             Optional<Boolean> isReachable,
 
             @ApiDoc("Null for a server that is not a replica or was never reached.")

@@ -9,10 +9,10 @@ import java.util.Optional;
 
 @ApiDoc("The nodes' votes on the sources that the leader cannot reach now.")
 public record VotesDocument(
-        @ApiDoc("Votes refuted while this process was the leader.")
+        @ApiDoc("The number of failures that a vote refuted while this process was the leader.")
         long refuted,
 
-        @ApiDoc("Votes that timed out while this process was the leader.")
+        @ApiDoc("The number of votes that timed out while this process was the leader.")
         long overdue,
 
         List<TallyDocument> tallies) {
@@ -22,10 +22,10 @@ public record VotesDocument(
             String instance,
             Tally.Verdict verdict,
 
-            @ApiDoc("Open for longer than FailureAgreementTimeoutSeconds.")
+            @ApiDoc("Whether the vote has been open for longer than FailureAgreementTimeoutSeconds.")
             boolean overdue,
 
-            @ApiDoc("The number of failed votes that confirms the failure.")
+            @ApiDoc("The number of nodes that must vote 'failed' to confirm the failure.")
             int needed,
 
             @ApiDoc("When the leader first failed to reach the server.")
@@ -53,7 +53,7 @@ public record VotesDocument(
     public record VoteDocument(
             String node,
             Optional<String> dataCenter,
-            @ApiDoc("False for a Raft learner.") boolean counts,
+            @ApiDoc("Whether the vote counts; false for a Raft learner.") boolean counts,
             Vote.State state,
 
             @ApiDoc("The node's error, or why it has no vote.")

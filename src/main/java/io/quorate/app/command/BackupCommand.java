@@ -58,7 +58,7 @@ public final class BackupCommand implements Callable<Integer> {
                 Backup.verify(in);
             } catch (Backup.Unreadable e) {
                 throw new IOException(
-                        node.baseUrl() + " sent no intact backup, and " + file
+                        node.baseUrl() + " sent an incomplete or corrupt backup, so " + file
                                 + " was not written; check the node's log and try again",
                         e);
             }

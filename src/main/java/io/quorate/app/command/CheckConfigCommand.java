@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "check-config",
         mixinStandardHelpOptions = true,
-        description = "Checks configuration files; exit code 1 when they cannot be used.")
+        description = "Checks configuration files, and exits with code 1 if they are invalid.")
 public final class CheckConfigCommand implements Callable<Integer> {
 
     @Spec

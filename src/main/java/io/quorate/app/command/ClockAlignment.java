@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Aligns this node's clock with the other nodes by stopping the node, shifting the process clock, and letting the
- * caller start the node again. The node must be stopped first, so that no instant from before the shift is still in
+ * caller start the node again. The node must be stopped first, so that no timestamp from before the shift is still in
  * use.
  */
 final class ClockAlignment {
@@ -31,8 +31,8 @@ final class ClockAlignment {
         ProcessClock.onShiftRequest(offset -> {
             if (shift.complete(offset)) {
                 LOG.warn(
-                        "This node counts time {} s {} the majority of the nodes, so it would misjudge downtimes and recovery"
-                                + " blocks. It restarts within this process with their time. Synchronize the host's clock"
+                        "This node's clock is {} s {} the majority of the nodes, so it would misjudge downtimes and recovery"
+                                + " blocks. The node restarts in this process to adopt their time. Synchronize the host's clock"
                                 + " before Quorate starts.",
                         offset.abs().toSeconds(),
                         offset.isNegative() ? "ahead of" : "behind");
@@ -59,7 +59,7 @@ final class ClockAlignment {
         node.close();
         if (!hasEnded.completeOnTimeout(false, STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .join()) {
-            LOG.error("The node did not stop for the change of its time, so the process exits; start it again");
+            LOG.error("The node did not stop for the clock adjustment, so the process exits; start it again");
             Runtime.getRuntime().exit(1);
         }
     }

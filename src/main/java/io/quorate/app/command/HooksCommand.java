@@ -53,9 +53,9 @@ public final class HooksCommand implements Runnable {
             @Option(
                             names = "--event",
                             paramLabel = "KEY",
-                            description = "Run the hooks of this list, such as PreFailoverProcesses, or all.")
+                            description = "The hook list to run, such as PreFailoverProcesses; 'all' runs every list.")
                     Optional<String> event,
-            @Option(names = "--set", paramLabel = "NAME", description = "Use this entry of HookSets.")
+            @Option(names = "--set", paramLabel = "NAME", description = "Use the named hook set from HookSets.")
                     Optional<String> set,
             @Option(names = "--dry-run", description = "Only list the hooks, even with --event.") boolean isDryRun,
             @Option(names = "--failed", paramLabel = "HOST[:PORT]", description = "The server that failed.")

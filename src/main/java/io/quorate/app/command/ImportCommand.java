@@ -45,7 +45,7 @@ public final class ImportCommand implements Callable<Integer> {
             arity = "0..1",
             paramLabel = "SOURCE",
             description = "A SQLite backend file, or the URL of a running orchestrator or ham4db."
-                    + " Without it: the SQLite or MySQL backend that --config names.")
+                    + " Default: the SQLite or MySQL backend in the --config file.")
     private String source = "";
 
     @Mixin
@@ -59,8 +59,8 @@ public final class ImportCommand implements Callable<Integer> {
 
     @Option(
             names = "--replace",
-            description = "Lets the source win: overwrites entries that differ, removes downtimes and promotion rules"
-                    + " that its servers no longer have, and copies the global recovery switch.")
+            description = "Gives the source precedence: overwrites entries that differ, removes downtimes and promotion rules"
+                    + " that no longer exist in the source, and copies the global recovery switch.")
     private boolean replace;
 
     @Override
@@ -103,7 +103,7 @@ public final class ImportCommand implements Callable<Integer> {
             }
             spec.commandLine()
                     .getErr()
-                    .println("warning: no node runs at " + node.baseUrl() + "; assuming an empty store");
+                    .println("warning: no node is running at " + node.baseUrl() + "; assuming an empty store");
             print(
                     request,
                     ImportPlan.of(request, replace, ReplicatedState.EMPTY, settings, Instant.now())

@@ -78,14 +78,14 @@ final class ListenerCheck {
     private static void requireUnused(Path socket) throws IOException {
         String prefix = "cannot listen on " + socket + " (ListenSocket): ";
         if (isListening(socket)) {
-            throw new IOException(prefix + "another process listens there. Stop it, or name another path");
+            throw new IOException(prefix + "another process listens there. Stop it, or choose another path");
         }
         if (Files.isRegularFile(socket) || Files.isDirectory(socket)) {
-            throw new IOException(prefix + "it exists and is not a socket. Name another path");
+            throw new IOException(prefix + "it exists and is not a socket. Choose another path");
         }
         Path directory = socket.toAbsolutePath().getParent();
         if (directory != null && Files.exists(directory) && !Files.isWritable(directory)) {
-            throw new IOException(prefix + "its directory is not writable. Correct that, or name another path");
+            throw new IOException(prefix + "its directory is not writable. Fix the permissions, or choose another path");
         }
     }
 

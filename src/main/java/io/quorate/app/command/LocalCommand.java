@@ -22,8 +22,8 @@ import java.util.TreeMap;
 
 /**
  * {@code quorate -c command}: runs one of orchestrator's commands against the local node that the configuration
- * describes. Like orchestrator, this command refuses to run if Raft is enabled. Use {@code quorate-client} then, which
- * finds the leader.
+ * describes. Like orchestrator, this command refuses to run if Raft is enabled. In that case, use
+ * {@code quorate-client}, which finds the leader.
  */
 public final class LocalCommand {
 

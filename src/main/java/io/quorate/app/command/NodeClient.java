@@ -32,7 +32,7 @@ final class NodeClient {
     @Option(
             names = {"-u", "--url"},
             paramLabel = "URL",
-            description = "Any node, such as http://node1:3000. Default: the first of QUORATE_API or "
+            description = "Any node, such as http://node1:3000. Default: the first URL in QUORATE_API or "
                     + "ORCHESTRATOR_API, else http://127.0.0.1:3000.")
     private Optional<String> url = Optional.empty();
 
@@ -65,7 +65,7 @@ final class NodeClient {
         return send(HttpRequest.newBuilder(uri(path)).GET());
     }
 
-    /** Sends a change to a path below {@code /api/v2/raft}, and returns the response's message. */
+    /** Sends a modifying request to a path below {@code /api/v2/raft}, and returns the response's message. */
     String change(String method, String path, Optional<Object> body) throws IOException, InterruptedException {
         HttpRequest.BodyPublisher content = body.isEmpty()
                 ? HttpRequest.BodyPublishers.noBody()
@@ -76,7 +76,7 @@ final class NodeClient {
         return result.path("message").asText(result.toString());
     }
 
-    /** Saves the answer to a GET below {@code /api/v2} in the file. */
+    /** Sends a GET to a path below {@code /api/v2}, and saves the response in the file. */
     void download(String path, Path file) throws IOException, InterruptedException {
         HttpResponse<String> response = exchange(
                 HttpRequest.newBuilder(URI.create(baseUrl() + "/api/v2" + path)).timeout(RESPONSE_TIMEOUT),
@@ -127,7 +127,7 @@ final class NodeClient {
                     baseUrl() + " does not answer: " + TransportFailure.sentence(e)
                             + (e instanceof SSLException
                                     ? "; specify its CA certificate with --ca"
-                                    : "; name another node with --url"),
+                                    : "; select another node with --url"),
                     e);
         }
     }

@@ -26,7 +26,7 @@ final class NodeProcess {
 
     /**
      * How long the shutdown may take before the JVM is halted; longer than an orderly shutdown needs. A hung disk could
-     * otherwise block the shutdown forever. Halting is safe, because the journal survives it.
+     * otherwise block the shutdown forever. Halting is safe, because the journal is crash-safe.
      */
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(15);
 
@@ -79,7 +79,7 @@ final class NodeProcess {
      */
     private void shutDown(Runnable cleanUp) {
         boolean isOrderly = isStopRequested;
-        scheduleHalt("the node was told to stop");
+        scheduleHalt("the node received a stop request");
         node.close();
         cleanUp.run();
         ConsoleOutput.drain();

@@ -42,13 +42,13 @@ public final class RaftCommand implements Runnable {
 
     @Command(
             mixinStandardHelpOptions = true,
-            description = "Adds a node as a learner; it votes once it has caught up. It need not run yet.")
+            description = "Adds a node as a learner, which votes once it has caught up. The node may be started later.")
     int add(
             @Mixin NodeClient node,
-            @Parameters(paramLabel = "HOST[:PORT]", description = "Its RaftAdvertise.") String address,
-            @Option(names = "--id", description = "Its NodeId, if it has one.") Optional<String> id,
-            @Option(names = "--data-center", description = "Its DataCenter.") Optional<String> dataCenter,
-            @Option(names = "--http", description = "Its HTTPAdvertise.") Optional<String> http)
+            @Parameters(paramLabel = "HOST[:PORT]", description = "The new node's RaftAdvertise address.") String address,
+            @Option(names = "--id", description = "The new node's NodeId, if set.") Optional<String> id,
+            @Option(names = "--data-center", description = "The new node's DataCenter.") Optional<String> dataCenter,
+            @Option(names = "--http", description = "The new node's HTTPAdvertise URL.") Optional<String> http)
             throws IOException, InterruptedException {
         TreeMap<String, String> body = new TreeMap<>();
         body.put("address", address);

@@ -44,7 +44,7 @@ final class RecoverCommand implements Callable<Integer> {
             spec.commandLine()
                     .getErr()
                     .println("quorate: RaftEnabled is false in the configuration that was read, so there"
-                            + " is no Raft cluster to recover. Name the node's own file with --config");
+                            + " is no Raft cluster to recover. Pass the node's configuration file with --config");
             return 1;
         }
         try (StoppedNode node = StoppedNode.open(configuration.get())) {

@@ -31,7 +31,7 @@ public final class RestoreCommand implements Callable<Integer> {
     @Mixin
     private NodeClient node = new NodeClient();
 
-    @Parameters(paramLabel = "FILE", description = "A file from quorate backup.")
+    @Parameters(paramLabel = "FILE", description = "A file created by 'quorate backup'.")
     private Path file = Path.of("");
 
     @Option(names = "--replace", description = "Also overwrites and removes entries that differ from the backup.")
@@ -59,7 +59,7 @@ public final class RestoreCommand implements Callable<Integer> {
             out.println("Removed: " + counts(report.path("removed")));
         }
         if (!report.path("kept").isEmpty()) {
-            out.println("Kept, although the backup differs (see --replace): " + counts(report.path("kept")));
+            out.println("Differs from the backup but was kept (see --replace): " + counts(report.path("kept")));
         }
         report.path("warnings").forEach(warning -> out.println("Warning: " + Printable.line(warning.asText())));
         return 0;

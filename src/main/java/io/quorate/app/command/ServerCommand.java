@@ -57,7 +57,8 @@ public final class ServerCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        // The JDK reads the cache settings at its first lookup, which the checks below make.
+        // Must come first: the JDK reads the DNS cache settings at its first lookup, and the checks below
+        // perform lookups.
         DnsCache.shorten();
         Optional<Configuration> configuration =
                 configFiles.load(spec.commandLine().getErr()).map(this::withFlags);

@@ -44,7 +44,7 @@ final class SkipEntryCommand implements Callable<Integer> {
         }
         if (!ToRaft.isRaftMode(configuration.get())) {
             throw new IllegalArgumentException(
-                    "RaftEnabled is false, so there is no Raft log. Name the node's own file with --config");
+                    "RaftEnabled is false, so there is no Raft log. Pass the node's configuration file with --config");
         }
         PrintWriter out = spec.commandLine().getOut();
         try (StoppedNode node = StoppedNode.open(configuration.get())) {
@@ -68,7 +68,7 @@ final class SkipEntryCommand implements Callable<Integer> {
         }
         if (index != found) {
             out.println("Nothing was changed. If every node stops at this entry, repeat the command with --index "
-                    + found + " on each. If another node got past it, rebuild this node from the others instead.");
+                    + found + " on each node. If another node applied the entry, rebuild this node from the others instead.");
             return 2;
         }
         node.write(List.of(unreadable.replacementIn(node.durable())));

@@ -12,7 +12,7 @@ import java.util.Set;
 final class StatusTable {
 
     private static final List<String> HEADER =
-            List.of("NODE", "ADDRESS", "HTTP", "ROLE", "STATE", "HEARD", "BEHIND", "PRIORITY", "VERSION", "LABELS");
+            List.of("NODE", "ADDRESS", "HTTP", "ROLE", "STATE", "LAST_CONTACT", "BEHIND", "PRIORITY", "VERSION", "LABELS");
 
     /** Labels that are left out of the LABELS column, because they have their own column or repeat the address. */
     private static final Set<String> SHOWN_ELSEWHERE = Set.of("address", "httpUri", "version", "hostname");
@@ -24,7 +24,7 @@ final class StatusTable {
         JsonNode log = status.path("log");
         text.append(String.format(
                 Locale.ROOT,
-                "group %s, term %d, leader %s%nasked %s: %s, applied %d of %d, snapshot at %d%n%n",
+                "group %s, term %d, leader %s%nqueried node %s: %s, applied %d of %d, snapshot at %d%n%n",
                 textOrDash(status.path("group")),
                 status.path("term").asLong(),
                 textOrDash(status.path("leader")),
@@ -61,7 +61,7 @@ final class StatusTable {
             }
         }
         if (status.path("survivableFailures").isNumber()) {
-            lines.add("further node failures that the service survives: "
+            lines.add("additional node failures that the Raft cluster can tolerate: "
                     + status.path("survivableFailures").asInt());
         }
         if (!lines.isEmpty()) {

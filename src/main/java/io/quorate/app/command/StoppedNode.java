@@ -135,7 +135,7 @@ final class StoppedNode implements AutoCloseable {
                 .map(configuration -> configuration.members().stream()
                         .map(member -> member.id().text())
                         .collect(Collectors.joining(", ")))
-                .orElse("nobody");
+                .orElse("(none)");
         return """
                 Node %s holds entries up to %d of term %d; its Raft cluster has the members %s.
 

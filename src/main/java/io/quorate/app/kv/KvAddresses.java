@@ -44,7 +44,7 @@ public record KvAddresses(String http, String raft, String listen) {
         boolean bindsAllInterfaces = WILDCARD.contains(httpHost) || (http.isEmpty() && httpHost.equals(localAddress));
         if (httpPort == raftPort && (isLocal(httpHost, localAddress) || httpHost.equals(raftHost))) {
             throw new IllegalArgumentException(
-                    "--haddr and --raddr both have the port " + httpPort + "; HTTP and Raft need one each");
+                    "--haddr and --raddr both have the port " + httpPort + "; HTTP and Raft need different ports");
         }
         return new KvAddresses(
                 (bindsAllInterfaces ? localAddress : httpHost) + ":" + httpPort,

@@ -22,25 +22,25 @@ public final class KvOptions {
             defaultValue = "true",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description = "Keep log and vote in memory only: a restart is a new node. Default: ${DEFAULT-VALUE}.")
+            description = "Keep the Raft state in memory only, so a restarted node joins as a new node. Default: ${DEFAULT-VALUE}.")
     private boolean inMemory;
 
     @Option(
             names = {"-haddr", "--haddr"},
             paramLabel = "HOST:PORT",
-            description = "HTTP address. Default: this machine's, port 11000, or 1000 below that of --raddr.")
+            description = "HTTP address. Default: this machine's address, with port 11000 or the --raddr port minus 1000.")
     private Optional<String> http = Optional.empty();
 
     @Option(
             names = {"-raddr", "--raddr"},
             paramLabel = "HOST:PORT",
-            description = "Raft address. Default: 1000 ports above that of --haddr.")
+            description = "Raft address. Default: the --haddr host, with the --haddr port plus 1000.")
     private Optional<String> raft = Optional.empty();
 
     @Option(
             names = {"-rdir", "--rdir"},
             paramLabel = "FOLDER",
-            description = "Folder of the log and of peers.json. Default: ~/.hraftd/<node>.")
+            description = "Folder for the Raft log and peers.json. Default: ~/.hraftd/<node>.")
     private Optional<Path> folder = Optional.empty();
 
     @Option(
@@ -52,7 +52,7 @@ public final class KvOptions {
     @Option(
             names = {"-iface", "--iface"},
             paramLabel = "NAME",
-            description = "Network interface whose address is this node's.")
+            description = "Network interface from which to take this node's address.")
     private Optional<String> networkInterface = Optional.empty();
 
     @Option(
@@ -64,7 +64,7 @@ public final class KvOptions {
     @Option(
             names = {"-config", "--config"},
             paramLabel = "FILE",
-            description = "Configuration file (JSON) with authentication, TLS, audit or limit keys.")
+            description = "Configuration file (JSON) with settings for authentication, TLS, auditing or limits.")
     private List<Path> configFiles = List.of();
 
     public List<Path> configFiles() {

@@ -31,7 +31,7 @@ final class LocalAddress {
                 return Optional.ofNullable(NetworkInterface.getByName(name))
                         .flatMap(LocalAddress::firstIpv4Address)
                         .orElseThrow(() -> new IllegalArgumentException(
-                                "--iface " + name + ": no such network interface, or none with an IPv4 address"));
+                                "--iface " + name + ": no such network interface, or the interface has no IPv4 address"));
             }
             Optional<String> routed = defaultRouteAddress();
             if (routed.isPresent()) {

@@ -22,8 +22,8 @@ public final class PeerCheck {
         try {
             HttpResponse<String> response =
                     new PeerHttpClient(configuration, TIMEOUT).send("GET", address, "/hraftd/raft/state", "");
-            // Status 401 counts as a yes. Otherwise wrong credentials would make this node start a second Raft cluster
-            // beside the running one.
+            // Status 401 counts as membership. Otherwise wrong credentials would make this node start a second Raft
+            // cluster beside the running one.
             return response.statusCode() == 401
                     || response.body().contains("Leader")
                     || response.body().contains("Follower");

@@ -66,7 +66,7 @@ public final class DataFileLogProvider implements LogProvider {
     private final CompletableFuture<String> failed = new CompletableFuture<>();
     private volatile boolean mayWrite;
     private CompletableFuture<Void> barrier =
-            CompletableFuture.failedFuture(new IllegalStateException("not requested"));
+            CompletableFuture.failedFuture(new IllegalStateException("the catch-up has not been requested yet"));
     private WeakReference<ReplicatedState> written = new WeakReference<>(ReplicatedState.EMPTY);
     private long dueAt = System.nanoTime();
     private int deferrals;
@@ -79,7 +79,7 @@ public final class DataFileLogProvider implements LogProvider {
         this.clock = clock;
     }
 
-    /** Returns {@code inner} unchanged if the node has no data file or must not write to it. */
+    /** Returns the given provider unchanged if the node has no data file or must not write to it. */
     public static LogProvider around(
             LogProvider inner, Configuration configuration, NodeMode mode, InstantSource clock) {
         return ToJournal.dataFile(configuration)

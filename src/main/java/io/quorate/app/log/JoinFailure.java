@@ -24,9 +24,9 @@ public final class JoinFailure {
                 .filter(peer -> !peer.id().text().equals(self))
                 .map(Peer::toString)
                 .toList();
-        String listed = others.isEmpty() ? "" : "It looked for " + String.join(", ", others) + " (RaftNodes). ";
+        String listed = others.isEmpty() ? "" : "It tried to contact " + String.join(", ", others) + " (RaftNodes). ";
         String joinAttempts = joiner.map(active -> active.lastResponses().stream()
-                        .collect(Collectors.joining(", ", "It asked to join (RaftJoin): ", ". ")))
+                        .collect(Collectors.joining(", ", "It sent join requests to (RaftJoin): ", ". ")))
                 .orElse("");
         return prefix + listed + joinAttempts + "Check that those nodes are running and can reach this node at "
                 + ToRaft.advertised(configuration) + "." + remedy(joiner);

@@ -79,7 +79,7 @@ public final class Joiner implements Runnable {
     /** Each node in {@code RaftJoin} with its last response, for error messages. Thread-safe. */
     List<String> lastResponses() {
         return members.stream()
-                .map(member -> member + " (" + lastResponses.getOrDefault(member, "not asked yet") + ")")
+                .map(member -> member + " (" + lastResponses.getOrDefault(member, "not contacted yet") + ")")
                 .toList();
     }
 
@@ -123,7 +123,7 @@ public final class Joiner implements Runnable {
                     client.send("POST", member, path, JSON.writeValueAsString(body(usesHraftdApi)));
             boolean isAccepted =
                     response.statusCode() == 200 && !response.body().contains("\"ok\":false");
-            String result = isAccepted ? "agreed" : "refused: " + truncate(reason(response.body()));
+            String result = isAccepted ? "accepted" : "refused: " + truncate(reason(response.body()));
             lastResponses.put(member, result);
             LOG.info("Join request sent to {}: {}", member, result);
             return isAccepted;

@@ -128,7 +128,7 @@ final class JournalMonitor extends AbstractBehavior<JournalMonitor.Command> {
     }
 
     private String reason() {
-        return problem.orElse("it does not answer.");
+        return problem.orElse("the database does not respond.");
     }
 
     private Behavior<Command> onCheckResult(CheckResult result) {

@@ -24,7 +24,7 @@ public interface LogProvider {
     /** Completes with the reason if the log stops unexpectedly. */
     CompletionStage<String> failed();
 
-    /** Why the log does not work at the moment, although it may recover; empty if it works. */
+    /** The reason why the log is temporarily unavailable; empty if it is available. */
     Optional<String> problem();
 
     ReplicatedLog log();
@@ -32,7 +32,7 @@ public interface LogProvider {
     /** The name under which this node appears in stored records. */
     String node();
 
-    /** Empty on a single node. */
+    /** This node's membership in the cluster of nodes; empty in single-node mode. */
     Optional<LocalMember> localMember();
 
     /** The nodes that replicate the log. On a single node, this node is the only member. */

@@ -74,14 +74,14 @@ final class OrchestratorWatch {
             Optional<String> found = electionRowHolder().map(ElectionRow::conflictMessage);
             if (!found.equals(blockReason)) {
                 found.ifPresentOrElse(
-                        reason -> LOG.warn("This node does not lead: {}", reason),
-                        () -> LOG.info("The election row is no longer held; this node leads"));
+                        reason -> LOG.warn("This node cannot become the leader: {}", reason),
+                        () -> LOG.info("Orchestrator's election row is no longer held; this node is now the leader"));
             }
             blockReason = found;
             isFailing = false;
         } catch (SQLException | RuntimeException e) {
             if (!isFailing) {
-                LOG.warn("Cannot read orchestrator's election row; the last result applies: {}", ErrorText.of(e));
+                LOG.warn("Cannot read orchestrator's election row; using the previous result: {}", ErrorText.of(e));
             }
             isFailing = true;
             disconnect();

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The log for the failover rehearsal, a simulated failover that warms up the JVM. Unlike {@link SingleLogProvider},
+ * The log for the simulated failovers that warm up the JVM. Unlike {@link SingleLogProvider},
  * this provider uses no database or data file.
  */
 public record RehearsalLogProvider(String node, SingleNodeLog log) implements LogProvider {

@@ -53,7 +53,7 @@ public final class SharedLogProvider implements LogProvider {
     private final LocalMember member;
     private final CompletableFuture<String> failed = new CompletableFuture<>();
 
-    /** @param akka the actor system's configuration, which includes the journal's */
+    /** @param akka the actor system's configuration, which includes the journal settings */
     public SharedLogProvider(Configuration configuration, Config akka, NodeIdentity identity, InstantSource clock) {
         NodeFacts facts = identity.facts(Optional.empty());
         this.configuration = configuration;

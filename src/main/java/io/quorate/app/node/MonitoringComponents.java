@@ -239,7 +239,7 @@ public final class MonitoringComponents {
 
     private static <T> T requireStarted(@Nullable T component) {
         if (component == null) {
-            throw new IllegalStateException("not started yet");
+            throw new IllegalStateException("the monitoring components have not been started yet");
         }
         return component;
     }

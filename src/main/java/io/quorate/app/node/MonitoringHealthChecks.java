@@ -49,8 +49,8 @@ final class MonitoringHealthChecks {
         RepeatedTrial trial = new RepeatedTrial(
                 new HealthProblem(
                         Code.HOOKS_CANNOT_START,
-                        "the hooks' shell has not run an empty script within " + TIMEOUT_SECONDS
-                                + " s; check for hung hooks, and the disk of the temporary directory"),
+                        "the hook shell did not complete an empty test script within " + TIMEOUT_SECONDS
+                                + " s; check for hung hooks, and check the disk that holds the temporary directory"),
                 HOOKS_INTERVAL_SECONDS,
                 TIMEOUT_SECONDS,
                 () -> hooks.get()

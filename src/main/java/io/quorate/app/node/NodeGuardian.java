@@ -336,7 +336,7 @@ final class NodeGuardian {
             lifecycle
                     .address()
                     .completeExceptionally(
-                            new IllegalStateException("the node listens at a socket: " + server.localAddress()));
+                            new IllegalStateException("the node has no TCP address, because it listens on a Unix socket: " + server.localAddress()));
         }
         lifecycle.localMember().complete(logProvider.localMember());
         logProvider.localMember().filter(LocalMember::isRaft).ifPresent(localMember -> {

@@ -24,7 +24,7 @@ import java.lang.management.ManagementFactory;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 
-/** Starts a node's metrics, Graphite export and JMX. They end with the actor system. */
+/** Starts a node's metrics, Graphite export and JMX. They stop when the actor system terminates. */
 final class TelemetrySetup {
 
     private TelemetrySetup() {}

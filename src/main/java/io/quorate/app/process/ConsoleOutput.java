@@ -19,7 +19,7 @@ public final class ConsoleOutput {
 
     private ConsoleOutput() {}
 
-    /** To be called once. The process must call {@link #drain} before it ends. */
+    /** Call only once. The process must call {@link #drain} before it ends. */
     public static void makeNonBlocking() {
         QueuedOutput out = QueuedOutput.start("stdout", System.out, CAPACITY_BYTES);
         QueuedOutput err = QueuedOutput.start("stderr", System.err, CAPACITY_BYTES);

@@ -14,7 +14,7 @@ import org.slf4j.MDC;
 import org.slf4j.Marker;
 
 /**
- * Suppresses the log events of one activity, such as the failover rehearsal. An event is dropped if its thread's name
+ * Suppresses the log events of one activity, such as the failover warm-up. An event is dropped if its thread's name
  * starts with the activity's name, or if its arguments or MDC contain that name. The second rule covers callbacks that
  * run on the JDK's shared timer threads.
  */

@@ -47,7 +47,7 @@ public final class NodeIdentity {
                         facts.isObserveOnly());
     }
 
-    /** This machine's host name, or {@code localhost} if it has none that resolves. */
+    /** This machine's host name, or {@code localhost} if that name cannot be resolved. */
     public static String hostname() {
         return LocalHostName.plain().orElse("localhost");
     }

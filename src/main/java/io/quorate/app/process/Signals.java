@@ -30,7 +30,7 @@ public final class Signals {
             signal.getMethod("handle", signal, handler)
                     .invoke(null, signal.getConstructor(String.class).newInstance(name), proxy);
         } catch (ReflectiveOperationException | RuntimeException e) {
-            LOG.warn("SIG{} is not handled on this system and ends the node: {}", name, ErrorText.of(e));
+            LOG.warn("Cannot install a handler for SIG{}, so that signal will terminate the node: {}", name, ErrorText.of(e));
         }
     }
 

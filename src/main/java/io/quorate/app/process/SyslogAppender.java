@@ -67,7 +67,7 @@ public final class SyslogAppender extends AppenderBase<ILoggingEvent> {
             if (!hasFailed) {
                 hasFailed = true;
                 LoggerFactory.getLogger(SyslogAppender.class)
-                        .warn("EnableSyslog needs the program logger, which failed: {}", e.getMessage());
+                        .warn("EnableSyslog needs the 'logger' program, which failed: {}", e.getMessage());
             }
         }
     }
@@ -79,7 +79,7 @@ public final class SyslogAppender extends AppenderBase<ILoggingEvent> {
             try {
                 log.close();
             } catch (IOException e) {
-                addWarn("logger has already exited", e);
+                addWarn("The 'logger' program has already exited", e);
             }
         }
     }

@@ -14,8 +14,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
- * Fails over simulated clusters on a {@link RehearsalNode}, so that the first real failover finds its classes loaded, its
- * lambdas linked and its serializers built.
+ * Fails over simulated clusters on a {@link RehearsalNode}, so that classes are loaded, lambdas are linked and
+ * serializers are built before the first real failover.
  */
 public final class FailoverRehearsal {
 
@@ -35,7 +35,7 @@ public final class FailoverRehearsal {
      * Blocks until the failovers have ended, and returns their records.
      *
      * @param budget after this time no further failover begins
-     * @throws CancellationException as soon as {@code mustYield} is true
+     * @throws CancellationException as soon as {@code isCancelled} is true
      */
     public static List<RecoveryRecord> run(int failovers, Duration budget, BooleanSupplier mustYield)
             throws TimeoutException {

@@ -36,14 +36,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A temporary node for the failover rehearsal. It runs {@link MonitoringComponents} with their own actor system,
+ * A temporary node for the failover warm-up. It runs {@link MonitoringComponents} with their own actor system,
  * configuration, in-memory log, metrics and simulated network. It receives no object from the real node, so it cannot
  * affect that node.
  */
 final class RehearsalNode implements AutoCloseable {
 
     /**
-     * How long the rehearsal's log events stay suppressed after it has ended, because the timers of a recovery can
+     * How long the warm-up's log events stay suppressed after it has ended, because the timers of a recovery can
      * still fire after the actor system has stopped.
      */
     private static final Duration UNMUTE_DELAY = Duration.ofMinutes(1);
@@ -61,11 +61,11 @@ final class RehearsalNode implements AutoCloseable {
               actor.default-dispatcher {
                 executor = thread-pool-executor
                 thread-pool-executor.fixed-pool-size = 4
-                # A late callback makes Akka start a new pool, which only this timeout ends.
+                # A callback after shutdown makes Akka start a new pool, whose threads exit only after this timeout.
                 thread-pool-executor.keep-alive-time = 1s
               }
             }
-            # Virtual threads have no names.
+            # Virtual threads have no names, so their log events could not be suppressed.
             quorate.procedures.virtual-threads = off
             """;
 
@@ -92,7 +92,7 @@ final class RehearsalNode implements AutoCloseable {
     /**
      * Builds the Akka configuration, in which the dispatchers share one small thread pool. Only
      * {@code quorate.procedures} keeps its own pool, because its tasks wait for each other and must not be queued. All
-     * thread names start with the rehearsal's name, which is how the {@link LogMute} recognizes them.
+     * thread names start with this node's name, which is how the {@link LogMute} recognizes them.
      */
     private static Config akka() {
         Config defaults = ConfigFactory.load();

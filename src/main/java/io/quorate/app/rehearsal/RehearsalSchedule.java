@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /** Runs the {@link FailoverRehearsal} once the node knows a server. A real recovery interrupts and postpones it. */
 public final class RehearsalSchedule implements Runnable {
 
-    /** The system property that disables the rehearsal when it is {@code false}. */
+    /** The system property that disables the warm-up when it is {@code false}. */
     public static final String PROPERTY = "quorate.rehearsal";
 
     private static final Logger LOG = LoggerFactory.getLogger(RehearsalSchedule.class);
@@ -53,7 +53,7 @@ public final class RehearsalSchedule implements Runnable {
     }
 
     /**
-     * Runs the rehearsal. Returns false if it must be tried again later, because no server is known yet or a real
+     * Runs the warm-up. Returns false if it must be tried again later, because no server is known yet or a real
      * recovery is running.
      */
     boolean attempt() {

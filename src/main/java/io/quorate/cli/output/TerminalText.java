@@ -32,7 +32,7 @@ public final class TerminalText {
 
     /**
      * Returns a copy of the JSON in which every string and field name is escaped by {@link #line}. The values of the
-     * fields named in {@code multiLine} keep their line breaks, because the caller splits them into lines.
+     * fields named in {@code multiLineFields} keep their line breaks, because the caller splits them into lines.
      */
     public static JsonNode fields(JsonNode node, Set<String> multiLine) {
         if (node.isObject()) {

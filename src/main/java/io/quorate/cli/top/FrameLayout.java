@@ -17,7 +17,7 @@ final class FrameLayout {
     private static final List<String> HELP = """
             Keys
               Up, Down, k, j     select or scroll
-              PgUp, PgDn, g, G   by a page, to the top, to the end
+              PgUp, PgDn, g, G   page up, page down, go to the top, go to the end
               Left, Right        scroll long lines, which end in >
               Enter              open the cluster: topology, readiness, recovery
               /                  search this view

@@ -105,7 +105,7 @@ final class SnapshotSource {
                 Objects.requireNonNullElse(endpoint.getAuthority(), endpoint.toString()),
                 fleet,
                 optional(client, "v2/readiness"),
-                raft(client));
+                readRaftStatus(client));
     }
 
     /**
@@ -120,7 +120,7 @@ final class SnapshotSource {
         }
     }
 
-    private static JsonNode raft(QuorateClient client) {
+    private static JsonNode readRaftStatus(QuorateClient client) {
         try {
             return QuorateClient.await(client.call(Call.read("v2/raft"))).value();
         } catch (QuorateException.Refused | QuorateException.Unexpected withoutRaft) {

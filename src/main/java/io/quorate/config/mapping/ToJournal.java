@@ -69,7 +69,7 @@ public final class ToJournal {
                 "mysql.create-schema",
                 !c.get(BackendKeys.SKIP_ORCHESTRATOR_DATABASE_UPDATE)
                         && !c.get(BackendKeys.PANIC_IF_DIFFERENT_DATABASE_DEPLOY));
-        // The journal normally gives way to an active orchestrator in the same schema. That check is off with
+        // The journal normally yields to an active orchestrator in the same schema. That check is off with
         // ObserveOnly, and on a single node, which checks orchestrator's election row itself (see OrchestratorWatch).
         values.put(
                 "mysql.check-election-row",

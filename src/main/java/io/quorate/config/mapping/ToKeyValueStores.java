@@ -80,6 +80,6 @@ public final class ToKeyValueStores {
         } catch (IllegalArgumentException e) {
             // Reported below.
         }
-        throw new IllegalArgumentException(key + " names '" + text + "'; expected host:port");
+        throw new IllegalArgumentException(key + " contains '" + text + "'; expected host:port");
     }
 }

@@ -69,7 +69,7 @@ public final class AccessTokens {
     public GenerateAccessToken newToken(String owner, boolean isReentrant) {
         if (owner.isEmpty() || owner.length() > TokenGenerator.MAX_OWNER_LENGTH) {
             throw new BadRequest(
-                    "The owner of an access token has 1 to " + TokenGenerator.MAX_OWNER_LENGTH + " characters");
+                    "The owner of an access token must have 1 to " + TokenGenerator.MAX_OWNER_LENGTH + " characters");
         }
         return tokenGenerator.of(owner, isReentrant, clock.instant());
     }
@@ -174,7 +174,7 @@ public final class AccessTokens {
             byte[] sum = MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.UTF_8));
             return HexFormat.of().formatHex(sum);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is part of every Java", e);
+            throw new IllegalStateException("SHA-256 is unavailable, although every JVM must provide it", e);
         }
     }
 }

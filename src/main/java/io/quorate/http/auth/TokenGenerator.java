@@ -9,7 +9,7 @@ import java.util.HexFormat;
 /** Generates access tokens and their secrets. Thread-safe. */
 public final class TokenGenerator {
 
-    /** In characters. */
+    /** The maximum length of an owner's name, in characters. */
     public static final int MAX_OWNER_LENGTH = 200;
 
     private static final int SECRET_BYTES = 32;

@@ -78,7 +78,7 @@ public final class HraftdHandler {
                 .withEntity(HttpEntities.create(ApiResponse.JSON, Json.bytes(body)));
     }
 
-    /** @param path as sent, beginning with {@link #PREFIX} */
+    /** @param path the undecoded request path, which begins with {@link #PREFIX} */
     public CompletionStage<HttpResponse> handle(
             HttpRequest request, String path, Caller caller, CrossSiteCheck crossSiteCheck) {
         HttpMethod method = request.method();
@@ -146,7 +146,7 @@ public final class HraftdHandler {
             return status(405);
         }
         String name = PathElements.decoded(path.substring(JOB.length()));
-        return json(200, HraftdJson.failed("no job is registered as '" + name + "': this program runs no jobs"));
+        return json(200, HraftdJson.failed("no job is registered as '" + name + "': Quorate does not support jobs"));
     }
 
     private CompletionStage<HttpResponse> discardBodyAndRespond(HttpRequest request, HttpResponse response) {
@@ -182,7 +182,7 @@ public final class HraftdHandler {
                 .map(id -> json(
                                 500,
                                 HraftdJson.failed(
-                                        message + "; it is safe to repeat it with the same " + RequestIds.HEADER))
+                                        message + "; it is safe to repeat the request with the same " + RequestIds.HEADER))
                         .addHeader(RawHeader.create(RequestIds.HEADER, id)))
                 .orElseGet(() -> json(500, HraftdJson.failed(message)));
     }

@@ -223,7 +223,7 @@ final class HraftdMembership {
     private static String required(Map<String, String> fields, String name) {
         return Optional.ofNullable(fields.get(name))
                 .filter(text -> !text.isBlank())
-                .orElseThrow(() -> new BadRequest("the body has no '" + name
+                .orElseThrow(() -> new BadRequest("the body has no field '" + name
                         + "'; expected {\"addr\": \"host:raftPort\", \"id\": " + "\"host:httpPort,host:raftPort\"}"));
     }
 

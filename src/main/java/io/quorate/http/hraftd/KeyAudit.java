@@ -12,9 +12,9 @@ import java.util.stream.Collectors;
 
 /**
  * Audits key writes, without their values. A write under the prefix where primaries are published
- * ({@code KVClusterMasterPrefix}) always gets its own audit record. Other writes are only counted in a summary once a
- * caller exceeds {@code RECORDS_PER_WINDOW}. A busy client would otherwise push every operator action out of the
- * bounded audit history within seconds. Thread-safe.
+ * ({@code KVClusterMasterPrefix}) always gets its own audit record. Other writes get their own records up to
+ * {@code RECORDS_PER_WINDOW} per caller; the rest are counted in one summary record. A busy client would otherwise push
+ * every operator action out of the bounded audit history within seconds. Thread-safe.
  */
 final class KeyAudit {
 
@@ -69,7 +69,7 @@ final class KeyAudit {
                     "write-keys",
                     Optional.empty(),
                     caller,
-                    (writes - RECORDS_PER_WINDOW) + " more writes in the last minute, none under " + publicationPrefix);
+                    (writes - RECORDS_PER_WINDOW) + " further key writes in the last minute were not audited individually; none was under " + publicationPrefix);
         }
     }
 }

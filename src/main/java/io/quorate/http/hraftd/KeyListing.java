@@ -21,7 +21,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** Answers {@code /hraftd/list}. A large answer is rendered key by key as the client reads it. */
+/** Serves {@code /hraftd/list}. A large response is rendered key by key as the client reads it. */
 final class KeyListing {
 
     private static final int MAX_UNSTREAMED_CHARS = 256 * 1024;
@@ -50,7 +50,7 @@ final class KeyListing {
             return HraftdHandler.json(200, HraftdJson.list(store, prefix, limit));
         }
         if (!streams.tryAcquire()) {
-            throw new LogUnavailable(MAX_STREAMS + " large listings are in progress; retry, or narrow prefix or limit");
+            throw new LogUnavailable(MAX_STREAMS + " large listings are in progress; retry, or use a longer prefix or a lower limit");
         }
         // The timeout also frees the slot of a client that disconnected before the response began.
         Queue<Map.Entry<String, KeyValues.Entry>> unsent = new ConcurrentLinkedQueue<>(listed);

@@ -28,7 +28,7 @@ final class KeyQuery {
         try {
             return new KeyQuery(request.getUri().query(StandardCharsets.UTF_8, Uri.RELAXED));
         } catch (IllegalUriException e) {
-            throw new BadRequest("the query cannot be read; encode it as application/x-www-form-urlencoded");
+            throw new BadRequest("the query string cannot be parsed; encode it as application/x-www-form-urlencoded");
         }
     }
 
@@ -73,7 +73,7 @@ final class KeyQuery {
                 .filter(name -> name.regionMatches(true, 0, "if", 0, 2) && !CONDITIONS.contains(name))
                 .findFirst()
                 .ifPresent(name -> {
-                    throw new BadRequest("there is no condition '" + name + "'; there are " + CONDITIONS);
+                    throw new BadRequest("unknown condition '" + name + "'; expected one of " + CONDITIONS);
                 });
     }
 

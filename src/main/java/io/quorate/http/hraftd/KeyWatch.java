@@ -55,7 +55,7 @@ final class KeyWatch {
 
     HttpResponse open(HttpRequest request) {
         if (buffers.connections() >= MAX_WATCHERS) {
-            throw new LogUnavailable(MAX_WATCHERS + " clients are already watching keys; close some");
+            throw new LogUnavailable(MAX_WATCHERS + " clients are already watching keys, which is the limit; close an existing watch first");
         }
         KeyQuery query = KeyQuery.of(request);
         long from = request.getHeader("Last-Event-ID")

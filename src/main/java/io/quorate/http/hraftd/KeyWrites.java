@@ -99,11 +99,11 @@ final class KeyWrites {
                 bytes += utf8Length(key) + utf8Length(value);
                 pairs.put(key, value);
                 if (pairs.size() > MAX_KEYS) {
-                    throw new BadRequest("one body may hold at most " + MAX_KEYS + " keys; send several");
+                    throw new BadRequest("a request body may contain at most " + MAX_KEYS + " keys; split the request");
                 }
             }
             if (bytes > MAX_CHANGE_BYTES) {
-                throw new BadRequest("the keys and values of one body are " + bytes + " bytes, at most "
+                throw new BadRequest("the keys and values in the body total " + bytes + " bytes, but at most "
                         + MAX_CHANGE_BYTES + " are allowed; split the request");
             }
             return pairs;

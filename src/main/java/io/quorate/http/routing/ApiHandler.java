@@ -174,7 +174,7 @@ public final class ApiHandler {
     private boolean isForLeader(HttpRequest request, EndpointTable.Endpoint endpoint) {
         boolean needsLeader = endpoint.routing() == EndpointTable.Routing.LEADER
                 || (endpoint.routing() == EndpointTable.Routing.LEADER_IF_KNOWN && canForward(request))
-                || (!endpoint.changes() && isForLeader(request.getUri().rawQueryString()));
+                || (!endpoint.changes() && requestsLeaderConsistency(request.getUri().rawQueryString()));
         return needsLeader && leaderProxy.isPresent() && !log.leadership().isLeader();
     }
 
@@ -210,7 +210,7 @@ public final class ApiHandler {
     }
 
     /** Any read can request the leader's view with {@code consistency=leader}. */
-    private static boolean isForLeader(Optional<String> query) {
+    private static boolean requestsLeaderConsistency(Optional<String> query) {
         return query.filter(text -> text.contains("consistency=leader")).isPresent();
     }
 

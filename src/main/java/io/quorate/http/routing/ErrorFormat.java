@@ -95,7 +95,7 @@ public interface ErrorFormat {
             }
             return ApiResponse.withStatus(
                             endpoint.isV2() ? 504 : 500,
-                            Envelope.error(message + "; it is safe to repeat it with the header " + RequestIds.HEADER
+                            Envelope.error(message + "; it is safe to repeat the request with the header " + RequestIds.HEADER
                                     + ": " + id))
                     .withHeader(RawHeader.create(RequestIds.HEADER, id));
         }

@@ -195,7 +195,7 @@ public final class LeaderProxy {
     private static RuntimeException translate(Throwable thrown, String leaderUri) {
         Throwable failure = Failures.cause(thrown);
         if (failure instanceof StreamTcpException && isConnectFailure(failure)) {
-            return new LogUnavailable("the leader's HTTP at " + leaderUri + " cannot be reached");
+            return new LogUnavailable("the leader's HTTP server at " + leaderUri + " cannot be reached");
         }
         if (failure instanceof BufferOverflowException) {
             return new LogUnavailable("too many requests are waiting for the leader");

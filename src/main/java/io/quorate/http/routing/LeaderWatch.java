@@ -14,9 +14,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Stops waiting for the response to a forwarded request when the leader that received the request is gone. The
- * connection cannot show this in time: a lost host or a paused process does not close it, and its idle timeout has to
- * be long enough for a recovery.
+ * Stops waiting for the response to a forwarded request when the leader that received it becomes unreachable. The
+ * connection does not reveal this quickly enough: a failed host or a paused process does not close the connection, and
+ * the idle timeout must be long enough for a recovery.
  */
 @NullMarked
 final class LeaderWatch {
@@ -24,8 +24,8 @@ final class LeaderWatch {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     /**
-     * How many checks in a row must fail before the leader counts as gone. Together they last longer than an election,
-     * so a former leader that is still alive is listed as an active member again before then.
+     * How many checks in a row must fail before the leader counts as unreachable. These checks take longer than an
+     * election, which gives a former leader that is still alive time to be listed as an active member again.
      */
     private static final int CHECKS_UNTIL_LOST = 5;
 

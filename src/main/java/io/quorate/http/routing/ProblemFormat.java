@@ -26,7 +26,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Problem details of RFC 9457. */
+/** Renders the errors of API v2 as RFC 9457 problem details. */
 public final class ProblemFormat implements ErrorFormat {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProblemFormat.class);
@@ -78,12 +78,12 @@ public final class ProblemFormat implements ErrorFormat {
     static ApiResponse notFound(HttpRequest request, List<String> path, List<String> methods) {
         String given = "/api/" + String.join("/", path);
         if (methods.isEmpty()) {
-            return answer(ProblemCode.UNKNOWN_PATH, "there is nothing at " + given, Optional.empty());
+            return answer(ProblemCode.UNKNOWN_PATH, "no endpoint exists at " + given, Optional.empty());
         }
         String allowed = String.join(", ", methods) + (methods.contains(HttpMethods.GET.value()) ? ", HEAD" : "");
         return answer(
                         ProblemCode.METHOD_NOT_ALLOWED,
-                        given + " does not take " + request.method().value() + "; it takes " + allowed,
+                        given + " does not support " + request.method().value() + "; the allowed methods are " + allowed,
                         Optional.empty())
                 .withHeader(RawHeader.create("Allow", allowed));
     }

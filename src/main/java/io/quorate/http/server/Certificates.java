@@ -62,7 +62,7 @@ public final class Certificates {
         try {
             if (!loaded.modifiedTimes().equals(modifiedTimes())) {
                 loaded = load(PassphrasePrompt::entered);
-                LOG.info("HTTPS: certificates were read again [file={}]", files.certificate());
+                LOG.info("HTTPS: reloaded the certificates [file={}]", files.certificate());
             }
         } catch (IOException | IllegalArgumentException e) {
             LOG.warn("Certificate reload failed; HTTPS keeps the previous certificates: {}", Failures.messageOf(e));

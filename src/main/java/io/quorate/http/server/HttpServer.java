@@ -142,7 +142,7 @@ public final class HttpServer {
                         // Do not log malformed headers, because any client could fill the log that way.
                         "akka.http.server.parsing.illegal-header-warnings",
                         "off"),
-                "HTTP surface");
+                "HTTP server overrides");
         ServerSettings settings =
                 ServerSettings.create(overrides.withFallback(system.settings().config()));
         return settings.withServerHeader(Optional.empty())
@@ -165,7 +165,7 @@ public final class HttpServer {
         if (address instanceof InetSocketAddress tcp) {
             return tcp;
         }
-        throw new IllegalStateException("listens at the socket " + address + ", not at a TCP port");
+        throw new IllegalStateException("the server listens on the Unix socket " + address + ", not on a TCP port");
     }
 
     /** Applies the settings to new requests. The listener's address and encryption do not change. */

@@ -136,7 +136,7 @@ final class StaticFiles {
             String tag = '"' + digest(content) + '"';
             return Optional.of(new StaticFile(ApiResponse.raw(response(type, content, tag)), tag));
         } catch (IOException e) {
-            throw new UncheckedIOException("reading /web/" + name + " from the class path", e);
+            throw new UncheckedIOException("failed to read /web/" + name + " from the class path", e);
         }
     }
 
@@ -174,7 +174,7 @@ final class StaticFiles {
             byte[] sum = MessageDigest.getInstance("SHA-256").digest(content);
             return HexFormat.of().formatHex(sum, 0, 12);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is part of every Java", e);
+            throw new IllegalStateException("SHA-256 is unavailable, although every JVM must provide it", e);
         }
     }
 }

@@ -140,7 +140,7 @@ final class UnixSocket implements AutoCloseable {
         } catch (ClosedChannelException e) {
             LOG.debug("socket closed [path={}]", path);
         } catch (IOException e) {
-            LOG.error("no more connections are accepted [path={}]: {}", path, e.getMessage());
+            LOG.error("the Unix socket failed and accepts no more connections [path={}]: {}", path, e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -161,7 +161,7 @@ final class UnixSocket implements AutoCloseable {
         try {
             channel.close();
         } catch (IOException e) {
-            LOG.debug("closing a connection [path={}]: {}", path, e.getMessage());
+            LOG.debug("failed to close a connection [path={}]: {}", path, e.getMessage());
         }
         if (open.remove(channel)) {
             freeSlots.release();

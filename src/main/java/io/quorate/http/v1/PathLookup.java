@@ -88,7 +88,7 @@ public record PathLookup(FleetLookup fleet) {
     private static void requireValidLength(String host) {
         if (host.length() > MAX_HOST_LENGTH) {
             throw new BadRequest("Invalid host: '" + host.substring(0, 40) + "…' has " + host.length()
-                    + " characters, at most " + MAX_HOST_LENGTH + " are possible");
+                    + " characters, but at most " + MAX_HOST_LENGTH + " are allowed");
         }
     }
 

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A number and one letter: {@code 90s}, {@code 10m}, {@code 2h}, {@code 7d}, {@code 4w}. */
+/** Parses a duration written as a number and a unit: {@code 90s}, {@code 10m}, {@code 2h}, {@code 7d}, {@code 4w}. */
 public final class ShortDuration {
 
     private static final Pattern FORM = Pattern.compile("(\\d{1,9})([smhdw])");

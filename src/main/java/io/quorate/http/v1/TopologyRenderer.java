@@ -153,8 +153,8 @@ public final class TopologyRenderer {
 
     public static List<ListedServer> select(
             Collection<ClusterView> clusters, Predicate<ListedServer> filter, Comparator<ListedServer> order) {
-        // A multi-source replica belongs to several clusters. It is listed once, preferably in its home cluster, where
-        // a lookup by server key finds it.
+        // A multi-source replica belongs to several clusters. It is listed once, preferably in its home cluster, which
+        // is the cluster that a lookup by server key returns.
         Set<InstanceKey> listed = new HashSet<>();
         return clusters.stream()
                 .flatMap(cluster ->

@@ -1,4 +1,4 @@
-/** What the routes of orchestrator's API share. */
+/** Classes shared by the routes of API v1, the orchestrator-compatible API. */
 @NullMarked
 package io.quorate.http.v1;
 

@@ -77,7 +77,7 @@ public final class Call implements Requester {
     private static void check(Endpoint endpoint, String name, String value) {
         if (name.equals(CONSISTENCY) && !endpoint.changes()) {
             if (!value.equals("leader")) {
-                throw Rejected.parameter(name, value, "leader, or no such parameter");
+                throw Rejected.parameter(name, value, "'leader', or omit the parameter");
             }
             return;
         }
@@ -86,7 +86,7 @@ public final class Call implements Requester {
                 .findFirst()
                 .orElseThrow(() -> new Rejected(
                         ProblemCode.INVALID_PARAMETER,
-                        "there is no parameter '" + name + "' here; there are "
+                        "unknown parameter '" + name + "'; this endpoint accepts "
                                 + endpoint.queries().stream().map(Query::name).toList()));
         if (!declared.allowedValues().isEmpty() && !declared.allowedValues().contains(value)) {
             throw Rejected.parameter(name, value, "one of " + declared.allowedValues());
@@ -185,7 +185,7 @@ public final class Call implements Requester {
             if (tag.filter(present -> EntityTags.matches(condition, present)).isEmpty()) {
                 throw new Rejected(
                         ProblemCode.CHANGED_MEANWHILE,
-                        "If-Match is " + condition + ", but the current ETag is " + tag.orElse("nothing"));
+                        "If-Match is " + condition + ", but the current ETag is " + tag.orElse("absent"));
             }
         });
         header("If-None-Match")
@@ -193,7 +193,7 @@ public final class Call implements Requester {
                 .ifPresent(condition -> {
                     throw new Rejected(
                             ProblemCode.CHANGED_MEANWHILE,
-                            "If-None-Match is " + condition + ", but the current ETag is " + tag.orElse("nothing"));
+                            "If-None-Match is " + condition + ", but the current ETag is " + tag.orElse("absent"));
                 });
     }
 

@@ -17,7 +17,7 @@ import java.util.function.Function;
  * @param summary a short description for the OpenAPI document
  * @param queries the allowed query parameters; any other is rejected
  * @param request the type of the request body, if any
- * @param answers the successful responses
+ * @param responses the successful responses
  * @param problems the possible errors, besides those that every endpoint has
  * @param handler empty if the handler is registered separately
  */
@@ -27,7 +27,7 @@ public record Endpoint(
         String summary,
         List<Query> queries,
         Optional<Class<?>> request,
-        List<Success> answers,
+        List<Success> responses,
         List<ProblemCode> problems,
         Traits traits,
         Optional<Handler> handler) {
@@ -74,7 +74,7 @@ public record Endpoint(
 
     public Endpoint {
         queries = List.copyOf(queries);
-        answers = List.copyOf(answers);
+        responses = List.copyOf(responses);
         problems = List.copyOf(problems);
     }
 
@@ -126,11 +126,11 @@ public record Endpoint(
     public Endpoint takes(Query... more) {
         List<Query> all = new ArrayList<>(queries);
         all.addAll(Arrays.asList(more));
-        return new Endpoint(method, path, summary, all, request, answers, problems, traits, handler);
+        return new Endpoint(method, path, summary, all, request, responses, problems, traits, handler);
     }
 
     public Endpoint takes(Class<?> body) {
-        return new Endpoint(method, path, summary, queries, Optional.of(body), answers, problems, traits, handler);
+        return new Endpoint(method, path, summary, queries, Optional.of(body), responses, problems, traits, handler);
     }
 
     public Endpoint answers(Class<?> document) {
@@ -150,7 +150,7 @@ public record Endpoint(
     }
 
     public Endpoint answers(Success success) {
-        List<Success> all = new ArrayList<>(answers);
+        List<Success> all = new ArrayList<>(responses);
         all.add(success);
         return new Endpoint(method, path, summary, queries, request, all, problems, traits, handler);
     }
@@ -158,7 +158,7 @@ public record Endpoint(
     public Endpoint mayFail(ProblemCode... codes) {
         List<ProblemCode> all = new ArrayList<>(problems);
         all.addAll(Arrays.asList(codes));
-        return new Endpoint(method, path, summary, queries, request, answers, all, traits, handler);
+        return new Endpoint(method, path, summary, queries, request, responses, all, traits, handler);
     }
 
     /** The receiving node handles the request instead of forwarding it to the leader. */
@@ -189,7 +189,7 @@ public record Endpoint(
     }
 
     private Endpoint with(Traits changed) {
-        return new Endpoint(method, path, summary, queries, request, answers, problems, changed, handler);
+        return new Endpoint(method, path, summary, queries, request, responses, problems, changed, handler);
     }
 
     /** Sets a handler that responds immediately, from memory. */
@@ -199,6 +199,6 @@ public record Endpoint(
 
     public Endpoint handledAsyncBy(Handler asyncHandler) {
         return new Endpoint(
-                method, path, summary, queries, request, answers, problems, traits, Optional.of(asyncHandler));
+                method, path, summary, queries, request, responses, problems, traits, Optional.of(asyncHandler));
     }
 }

@@ -70,7 +70,7 @@ public final class EndpointAdapter {
     }
 
     private CompletionStage<ApiResponse> answer(ApiRequest request, Endpoint endpoint, Endpoint.Handler handler) {
-        return body(request, endpoint)
+        return readBody(request, endpoint)
                 .thenCompose(body -> handler.handle(new Call(
                                 endpoint,
                                 request.http(),
@@ -110,7 +110,7 @@ public final class EndpointAdapter {
                 }));
     }
 
-    private CompletionStage<byte[]> body(ApiRequest request, Endpoint endpoint) {
+    private CompletionStage<byte[]> readBody(ApiRequest request, Endpoint endpoint) {
         if (!endpoint.changes()) {
             return CompletableFuture.completedFuture(NO_BODY);
         }

@@ -20,7 +20,7 @@ public final class EntityTags {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(document);
             return '"' + HexFormat.of().formatHex(digest, 0, BYTES) + '"';
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM has SHA-256", e);
+            throw new IllegalStateException("SHA-256 is not available in this JVM", e);
         }
     }
 

@@ -67,11 +67,11 @@ public final class ExternalEndpoints {
                         Endpoint.post("raft/members", "Adds a learner that becomes a voter when it has caught up")
                                 .takes(NewMember.class)),
                 membershipChange(Endpoint.delete("raft/members/:id", "Removes a member")),
-                membershipChange(Endpoint.post("raft/members/:id/promote", "Makes a learner a voter now")),
+                membershipChange(Endpoint.post("raft/members/:id/promote", "Promotes a learner to voter immediately")),
                 membershipChange(
                         Endpoint.post("raft/members/:id/priority/:priority", "Sets a member's leader priority")),
-                membershipChange(Endpoint.post("raft/transfer", "Hands leadership to the most advanced member")),
-                membershipChange(Endpoint.post("raft/transfer/:id", "Hands leadership to that member")),
+                membershipChange(Endpoint.post("raft/transfer", "Transfers leadership to the most up-to-date member")),
+                membershipChange(Endpoint.post("raft/transfer/:id", "Transfers leadership to the given member")),
                 membershipChange(Endpoint.post("raft/snapshot", "Takes a snapshot on this node")));
     }
 

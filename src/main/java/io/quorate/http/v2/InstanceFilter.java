@@ -23,14 +23,14 @@ public final class InstanceFilter {
 
     public static final Query TAG = Query.text(
             "tag",
-            "Servers with that tag: name, name=value, ~name (without it) or ~name=value (with another value); several"
-                    + " after commas must all hold.");
+            "Filters by tag: name, name=value, ~name (the tag is absent) or ~name=value (the tag has another value)."
+                    + " Separate several selectors with commas; a server must match all of them.");
     public static final Query STATE = Query.oneOf(
             "state",
-            "Servers in that state.",
+            "Only servers in this state.",
             Arrays.stream(State.values()).map(State::apiName).toArray(String[]::new));
     public static final Query TEXT =
-            Query.text("q", "Servers with that text in key, alias, cluster, version or server id.");
+            Query.text("q", "Searches the host:port, alias, cluster, version and server ID.");
 
     /** The values of the {@code state} parameter. */
     enum State {
@@ -46,6 +46,7 @@ public final class InstanceFilter {
         IN_MAINTENANCE,
         LAGGING,
         ERRANT,
+        /** The server has a problem that the problem filters do not hide. */
         TROUBLED;
 
         String apiName() {
@@ -74,7 +75,7 @@ public final class InstanceFilter {
             filter = filter.and(knownServer -> isInState(knownServer.cluster(), knownServer.member(), state.get()));
         }
         Optional<String> text = call.query(TEXT.name()).map(given -> given.toLowerCase(Locale.ROOT));
-        return text.isPresent() ? filter.and(knownServer -> has(knownServer, text.get())) : filter;
+        return text.isPresent() ? filter.and(knownServer -> matchesText(knownServer, text.get())) : filter;
     }
 
     private static Predicate<FleetLookup.KnownServer> tagged(String selector) {
@@ -106,19 +107,19 @@ public final class InstanceFilter {
             case READ_ONLY -> member.instance().filter(Instance::isReadOnly).isPresent();
             case DOWNTIMED -> member.isDowntimedAt(now);
             case IN_MAINTENANCE -> member.annotations().isInMaintenanceAt(now);
-            case LAGGING -> has(member, Problem.REPLICATION_LAG);
-            case ERRANT -> has(member, Problem.ERRANT_GTID);
+            case LAGGING -> hasProblem(member, Problem.REPLICATION_LAG);
+            case ERRANT -> hasProblem(member, Problem.ERRANT_GTID);
             case TROUBLED ->
                 ClusterDocument.hasProblem(member, settings.thresholds(), now)
                         && !settings.filters().hidesProblem().test(member.key());
         };
     }
 
-    private boolean has(Member member, Problem problem) {
+    private boolean hasProblem(Member member, Problem problem) {
         return Condition.of(member, settings.thresholds(), now).problems().contains(problem);
     }
 
-    private static boolean has(FleetLookup.KnownServer knownServer, String text) {
+    private static boolean matchesText(FleetLookup.KnownServer knownServer, String text) {
         Predicate<String> contains = value -> value.toLowerCase(Locale.ROOT).contains(text);
         Optional<Instance> instance = knownServer.member().instance();
         Optional<ServerVersion> version = instance.map(Instance::version);

@@ -15,7 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Makes the OpenAPI 3.1 document from the declarations. */
+/** Generates the OpenAPI 3.1 document from the endpoint declarations. */
 final class OpenApi {
 
     private static final String BINARY = "application/octet-stream";
@@ -129,12 +129,12 @@ final class OpenApi {
             parameters.add(parameter(
                     "consistency",
                     "query",
-                    "'leader' asks the leader instead of the view of this node.",
+                    "Set to 'leader' to read from the leader instead of this node's local state.",
                     Map.of("type", "string", "enum", List.of("leader"))));
-            parameters.add(header("If-None-Match", "The ETag of an earlier answer: 304 when it is still the same."));
+            parameters.add(header("If-None-Match", "The ETag from a GET; returns 304 if the resource is unchanged."));
         }
         if (endpoint.traits().isConditional()) {
-            parameters.add(header("If-Match", "The ETag from a GET: 412 if the resource has changed since."));
+            parameters.add(header("If-Match", "The ETag from a GET; returns 412 if the resource has changed."));
         }
         return parameters;
     }
@@ -175,7 +175,7 @@ final class OpenApi {
 
     private Map<String, Object> responses(Endpoint endpoint) {
         SortedMap<String, Object> responses = new TreeMap<>();
-        endpoint.answers().stream()
+        endpoint.responses().stream()
                 .collect(Collectors.groupingBy(Success::status))
                 .forEach((status, alternatives) -> responses.put(Integer.toString(status), success(alternatives)));
         if (!endpoint.changes()) {
@@ -200,7 +200,7 @@ final class OpenApi {
                 alternatives.stream().map(this::schema).toList();
         return Map.of(
                 "description",
-                "The answer.",
+                "Success.",
                 "content",
                 content(type, documents.size() == 1 ? documents.get(0) : Map.of("anyOf", documents)));
     }

@@ -19,7 +19,7 @@ public final class Paging {
     static final int MAX_LIMIT = 1_000;
 
     static final Query LIMIT =
-            Query.number("limit", "How many items at most; " + DEFAULT_LIMIT + " when not given.", 1, MAX_LIMIT);
+            Query.number("limit", "The maximum number of items; " + DEFAULT_LIMIT + " by default.", 1, MAX_LIMIT);
     static final Query CURSOR = Query.text("cursor", "The cursor from 'next' in the previous page.");
 
     private Paging() {}
@@ -89,10 +89,10 @@ public final class Paging {
             Call call, List<T> all, Function<T, Long> number, Comparator<Long> order, Function<T, ?> document) {
         List<T> sorted =
                 all.stream().sorted(Comparator.comparing(number, order)).toList();
-        return page(call, sorted, number, order, Paging::number, document);
+        return page(call, sorted, number, order, Paging::parseNumber, document);
     }
 
-    private static Optional<Long> number(String text) {
+    private static Optional<Long> parseNumber(String text) {
         return text.matches("\\d{1,18}") ? Optional.of(Long.parseLong(text)) : Optional.empty();
     }
 

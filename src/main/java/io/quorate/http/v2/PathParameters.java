@@ -6,16 +6,16 @@ import java.util.Map;
 final class PathParameters {
 
     private static final Map<String, String> DESCRIPTIONS = Map.ofEntries(
-            Map.entry("cluster", "Name or alias of a cluster, or a server of it."),
-            Map.entry("clusterHint", "Name or alias of a cluster, or a server of it."),
-            Map.entry("instance", "host:port, or host with the default port; a part of the name if only one fits."),
+            Map.entry("cluster", "A cluster's name or alias, or one of its servers."),
+            Map.entry("clusterHint", "A cluster's name or alias, or one of its servers."),
+            Map.entry("instance", "host:port, a host (the default port is assumed), or a unique part of a name."),
             Map.entry("tag", "Name of a tag."),
             Map.entry("uid", "The uid of a recovery."),
             Map.entry("id", "The resource's ID."),
             Map.entry("host", "A host name."),
             Map.entry("attribute", "Name of an attribute."),
             Map.entry("pool", "Name of a pool."),
-            Map.entry("priority", "0 to 100."));
+            Map.entry("priority", "The leader priority, from 0 to 100."));
 
     private PathParameters() {}
 

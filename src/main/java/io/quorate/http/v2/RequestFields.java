@@ -50,7 +50,7 @@ public final class RequestFields {
         if (!end.isAfter(now) || end.isAfter(latest)) {
             throw Rejected.field(
                     request.until().isPresent() ? "until" : "durationSeconds",
-                    "ends at " + end + "; expected a time between now and in ten years");
+                    "gives the end time " + end + "; expected a time within the next ten years");
         }
         return end;
     }

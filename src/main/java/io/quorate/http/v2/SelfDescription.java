@@ -27,7 +27,7 @@ public final class SelfDescription {
         Map<String, Reply> replies = new ConcurrentHashMap<>();
         List<Endpoint> own = List.of(
                 untypedEndpoint("openapi.json", "This API as an OpenAPI 3.1 document", replies),
-                untypedEndpoint("", "What there is, with links", replies));
+                untypedEndpoint("", "An index of the resources, with links", replies));
         List<Endpoint> all = new ArrayList<>(others);
         all.addAll(own);
         replies.put("openapi.json", Reply.of(new OpenApi(prefix, version).document(all)));

@@ -59,7 +59,7 @@ final class BackendAddress {
     void confirm(Route route, Optional<ServerThread> thread) throws SQLException {
         Optional<String> server = thread.map(ServerThread::server);
         if (route.requiredServer().isPresent() && !route.requiredServer().equals(server)) {
-            throw new SQLException(host + " does not resolve, and another server has its last address", "08001");
+            throw new SQLException(host + " does not resolve, and its last known address now belongs to another server", "08001");
         }
         last = server.map(name -> new Route(route.addresses(), server));
     }

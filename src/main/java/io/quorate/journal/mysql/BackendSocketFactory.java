@@ -45,7 +45,7 @@ public final class BackendSocketFactory extends StandardSocketFactory {
     private record Request(StoreSettings.Mysql settings, List<InetAddress> addresses, List<BackendSocket> connected) {}
 
     private final Request request =
-            Objects.requireNonNull(REQUEST.get(), "only BackendSocketFactory.connect may use this");
+            Objects.requireNonNull(REQUEST.get(), "this factory may be used only through BackendSocketFactory.connect");
 
     static BackendConnection connect(StoreSettings.Mysql settings, Properties properties, List<InetAddress> addresses)
             throws SQLException {

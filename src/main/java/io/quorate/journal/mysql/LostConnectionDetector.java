@@ -99,18 +99,19 @@ final class LostConnectionDetector {
     void killClosed(Connection fresh) {
         for (Entry entry : List.copyOf(entries.values())) {
             BackendConnection old = entry.connection;
-            if (old.socket().isClosed() && !needsAnotherAttempt(old, fresh)) {
+            if (old.socket().isClosed() && needsAnotherAttempt(old, fresh)) {
                 entries.remove(old.jdbc(), entry);
             }
         }
     }
 
+    /** Kills the connection's server thread if it is idle. Returns false if the attempt must be repeated later. */
     private static boolean needsAnotherAttempt(BackendConnection old, Connection fresh) {
         try {
-            return old.thread().isPresent() && old.thread().get().killIfIdle(fresh) == ServerThread.State.WORKING;
+            return old.thread().isEmpty() || old.thread().get().killIfIdle(fresh) != ServerThread.State.WORKING;
         } catch (SQLException e) {
             LOG.debug("Failed to end an old connection on the backend", e);
-            return String.valueOf(e.getSQLState()).startsWith(CONNECTION_EXCEPTION_CLASS);
+            return !String.valueOf(e.getSQLState()).startsWith(CONNECTION_EXCEPTION_CLASS);
         }
     }
 

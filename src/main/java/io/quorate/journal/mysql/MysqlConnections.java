@@ -122,7 +122,7 @@ public final class MysqlConnections {
     }
 
     /**
-     * Opens a connection as {@code openWatched} does, without autocommit and at READ COMMITTED. The caller must use it
+     * Opens a connection as {@link #openWatched} does, without autocommit and at READ COMMITTED. The caller must use it
      * at least once per renewal interval, or the server closes it as idle.
      */
     Connection openForWriting() throws SQLException {
@@ -172,9 +172,9 @@ public final class MysqlConnections {
 
     public JournalException toJournalException(String action, SQLException e) {
         return new JournalException(
-                "The journal in " + name() + " failed at " + action + ": " + firstLine(e) + " (SQL state "
+                "The journal in " + name() + " failed while " + action + ": " + firstLine(e) + " (SQL state "
                         + e.getSQLState() + ", error " + e.getErrorCode()
-                        + "). " + Remedies.of(e).orElse("Check that the server runs, and the account's rights") + ".",
+                        + "). " + Remedies.of(e).orElse("Check that the server is running and that the account has the required privileges") + ".",
                 e);
     }
 

@@ -102,7 +102,7 @@ final class MysqlOwnership {
                 .executeQuery();
         try (rows) {
             if (!rows.next()) {
-                throw JournalDamagedException.inDatabase(store, "the row of journal_owner is gone", null);
+                throw JournalDamagedException.inDatabase(store, "the row of journal_owner is missing", null);
             }
             if (rows.getLong(1) != epoch) {
                 throw JournalInUseException.takenOverBy(store, rows.getString(2));

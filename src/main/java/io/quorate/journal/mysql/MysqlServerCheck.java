@@ -65,6 +65,6 @@ public final class MysqlServerCheck {
                     + " = 1, and in the server's configuration file), or accept the loss with the setting"
                     + " BackendAllowUnsafeDurability.");
         }
-        LOG.warn("Unsafe by configuration: {}", problem);
+        LOG.warn("Continuing because BackendAllowUnsafeDurability is set: {}", problem);
     }
 }

@@ -32,7 +32,7 @@ public final class MysqlStore implements JournalStore {
     private final String name;
 
     /** Written by the writer thread and read by the reader threads. */
-    private volatile Optional<Open> open = Optional.empty();
+    private volatile Optional<Open> openResources = Optional.empty();
 
     /** The write connection; null after a failure, until the next write. For the writer's thread only. */
     private @Nullable Session writer;
@@ -50,7 +50,7 @@ public final class MysqlStore implements JournalStore {
 
     @Override
     public void open() {
-        if (open.isPresent()) {
+        if (openResources.isPresent()) {
             return;
         }
         MysqlOwnership ownership = new MysqlOwnership(name, connections);
@@ -68,7 +68,7 @@ public final class MysqlStore implements JournalStore {
             ownership.begin();
             SnapshotTable.dropUnfinished(session);
             session.connection().commit();
-            open = Optional.of(new Open(ownership, readers(), maxPayloadBytes));
+            openResources = Optional.of(new Open(ownership, readers(), maxPayloadBytes));
             done = true;
             LOG.info("Journal open [{}]", name);
         } catch (SQLException e) {
@@ -170,7 +170,7 @@ public final class MysqlStore implements JournalStore {
     }
 
     private Open opened() {
-        return open.orElseThrow(() -> new JournalException("The journal in " + name + " is not open."));
+        return openResources.orElseThrow(() -> new JournalException("The journal in " + name + " is not open."));
     }
 
     @Override
@@ -198,14 +198,14 @@ public final class MysqlStore implements JournalStore {
 
     @Override
     public void keepAlive() {
-        if (open.isEmpty()) {
+        if (openResources.isEmpty()) {
             return;
         }
         try {
-            open.get().ownership().renew();
+            openResources.get().ownership().renew();
             Session current = writer;
             if (current != null && !current.connection().isValid(1)) {
-                LOG.info("Journal's connection was lost while idle; the next write makes a new one [{}]", name);
+                LOG.info("Journal's connection was lost while idle; the next write reconnects [{}]", name);
                 dropWriter();
             }
         } catch (SQLException | JournalException e) {
@@ -215,8 +215,8 @@ public final class MysqlStore implements JournalStore {
 
     @Override
     public void close() {
-        open.ifPresent(closing -> {
-            open = Optional.empty();
+        openResources.ifPresent(closing -> {
+            openResources = Optional.empty();
             closing.readers().close();
             dropWriter();
             closing.ownership().close();

@@ -58,7 +58,7 @@ public final class MysqlTables {
         if (!settings.createSchema()) {
             throw new JournalException(store + " has no Quorate tables, and SkipOrchestratorDatabaseUpdate or"
                     + " PanicIfDifferentDatabaseDeploy forbids creating them. Start one node once with both set to false;"
-                    + " --enable-database-update overrides the first.");
+                    + " --enable-database-update overrides SkipOrchestratorDatabaseUpdate.");
         }
     }
 

@@ -11,7 +11,7 @@ import java.util.Optional;
  * The server-side thread of a connection.
  *
  * @param server the server's host name, port and {@code server_id}
- * @param client the client's address and port. They tell this thread from a later one that gets the same ID after a
+ * @param client the client's address and port. They distinguish this thread from a later one that gets the same ID after a
  *     server restart
  */
 record ServerThread(String server, long id, String client) {

@@ -8,7 +8,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 
-/** The statements on {@code journal_node}, where each process announces itself. Leadership does not depend on these rows. */
+/** The statements on {@code journal_node}, which holds each process's heartbeat. Leadership does not use it. */
 public final class NodeTable {
 
     /**
@@ -21,9 +21,9 @@ public final class NodeTable {
     public record Identity(String token, String name, String uri, String version, int format) {}
 
     /**
-     * The latest announcement of a process.
+     * The latest heartbeat of a process.
      *
-     * @param age the time since the announcement, by the backend's clock
+     * @param age the time since the heartbeat, by the backend's clock
      * @param problems the codes of the health checks that the node fails, separated by commas
      */
     public record Heartbeat(Identity node, long appliedIndex, Duration age, String problems) {

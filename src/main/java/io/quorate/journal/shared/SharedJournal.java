@@ -22,7 +22,7 @@ import java.util.Optional;
  */
 public final class SharedJournal {
 
-    /** The persistence ID. */
+    /** The persistence ID under which the replicated log is stored. */
     public static final String STREAM = "cluster-state";
 
     /**

@@ -164,7 +164,7 @@ public final class SharedStore implements JournalStore {
             return result;
         } catch (SQLException e) {
             mayHaveCommitted &= !ROLLED_BACK.contains(e.getErrorCode());
-            throw connections.toJournalException("a statement", e);
+            throw connections.toJournalException("executing a statement", e);
         } finally {
             if (!done) {
                 close();

@@ -50,7 +50,7 @@ final class FileOwnership implements AutoCloseable {
         Path real = realPath(databaseFile);
         String other = HELD_BY_THIS_PROCESS.putIfAbsent(real, OwnerIdentity.describe());
         if (other != null) {
-            throw JournalInUseException.heldBy(store, "this very " + other);
+            throw JournalInUseException.heldBy(store, "this same " + other);
         }
         boolean taken = false;
         try {

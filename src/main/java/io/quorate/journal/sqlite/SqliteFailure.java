@@ -18,18 +18,18 @@ final class SqliteFailure {
         SQLiteErrorCode code = e.getResultCode();
         // An extended code carries its basic code in the low byte.
         return switch (code.code & 0xff) {
-            case 11 -> JournalDamagedException.inDatabase(store, "SQLite says, " + action + ", '" + text + "'", e);
+            case 11 -> JournalDamagedException.inDatabase(store, "while " + action + ", SQLite reported '" + text + "'", e);
             case 26 -> JournalDamagedException.inDatabase(store, "it is not an SQLite database ('" + text + "')", e);
-            case 13 -> failed(store, action, "the disk is full. Make room, then start again", e);
-            case 5, 6 -> failed(store, action, "another program keeps the file locked. Close it", e);
+            case 13 -> failed(store, action, "the disk is full. Free some space, then restart", e);
+            case 5, 6 -> failed(store, action, "another program has locked the file. Close that program", e);
             case 8, 14 ->
                 failed(store, action, "the file cannot be written: " + text + ". Check its owner and mode", e);
-            case 10 -> failed(store, action, "the disk reports an error: " + text + ". Check disk and system log", e);
+            case 10 -> failed(store, action, "the disk reports an error: " + text + ". Check the disk and the system log", e);
             default -> failed(store, action, text, e);
         };
     }
 
     private static JournalException failed(String store, String action, String reason, SQLiteException e) {
-        return new JournalException("The journal in " + store + " failed at " + action + ": " + reason + ".", e);
+        return new JournalException("The journal in " + store + " failed while " + action + ": " + reason + ".", e);
     }
 }

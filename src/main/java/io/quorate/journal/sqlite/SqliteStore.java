@@ -38,8 +38,8 @@ public final class SqliteStore implements JournalStore {
     private static final long MAX_FREE_PAGES = 16 * 1024;
 
     /**
-     * The write-ahead log (WAL) is truncated when it exceeds twice the size that it needs between checkpoints. This
-     * value is therefore twice the size of one WAL frame.
+     * Twice the size of one write-ahead log (WAL) frame. The WAL is truncated when it exceeds this size times the
+     * number of pages between checkpoints, which is twice the space that it needs.
      */
     private static final long MAX_WAL_BYTES_PER_PAGE = 2 * 4120L;
 
@@ -72,7 +72,7 @@ public final class SqliteStore implements JournalStore {
     private final String name;
 
     /** Written by the writer thread and read by the reader threads. */
-    private volatile Optional<Open> open = Optional.empty();
+    private volatile Optional<Open> openResources = Optional.empty();
 
     public SqliteStore(StoreSettings settings) {
         this.settings = settings;
@@ -87,7 +87,7 @@ public final class SqliteStore implements JournalStore {
 
     @Override
     public void open() {
-        if (open.isPresent()) {
+        if (openResources.isPresent()) {
             return;
         }
         try {
@@ -102,7 +102,7 @@ public final class SqliteStore implements JournalStore {
         } catch (IOException e) {
             throw new JournalException(
                     "Cannot open the journal in " + name + ": " + e
-                            + ". The directory and the file must exist or be creatable, and writable.",
+                            + ". Check that this process can create and write the directory and the file.",
                     e);
         }
     }
@@ -116,7 +116,7 @@ public final class SqliteStore implements JournalStore {
             writer = new Session(connect());
             prepare(writer);
             ownership.markCreated();
-            open = Optional.of(new Open(ownership, writer, readers()));
+            openResources = Optional.of(new Open(ownership, writer, readers()));
             done = true;
             LOG.info("Journal open [{}]", name);
         } catch (SQLException e) {
@@ -134,7 +134,7 @@ public final class SqliteStore implements JournalStore {
                 writer.connection().close();
             }
         } catch (SQLException e) {
-            LOG.debug("Closing after a failed start failed as well", e);
+            LOG.debug("Failed to close the connection after the journal could not be opened", e);
         } finally {
             ownership.close();
         }
@@ -260,7 +260,7 @@ public final class SqliteStore implements JournalStore {
             writer.execute("COMMIT");
             return true;
         } catch (SQLException e) {
-            LOG.trace("In a transaction", e);
+            LOG.trace("BEGIN failed, so a transaction is still open", e);
             return false;
         }
     }
@@ -278,7 +278,7 @@ public final class SqliteStore implements JournalStore {
     }
 
     private Open opened() {
-        return open.orElseThrow(() -> new JournalException("The journal in " + name + " is not open."));
+        return openResources.orElseThrow(() -> new JournalException("The journal in " + name + " is not open."));
     }
 
     private JournalException toJournalException(String action, SQLException e) {
@@ -287,7 +287,7 @@ public final class SqliteStore implements JournalStore {
         }
         return e.getCause() instanceof SQLiteException cause
                 ? SqliteFailure.explain(name, action, cause, String.valueOf(e.getMessage()))
-                : new JournalException("The journal in " + name + " failed at " + action + ": " + e.getMessage(), e);
+                : new JournalException("The journal in " + name + " failed while " + action + ": " + e.getMessage(), e);
     }
 
     /**
@@ -310,8 +310,8 @@ public final class SqliteStore implements JournalStore {
     private void requireFileExists() {
         if (Files.notExists(sqlite.file())) {
             throw new JournalException("The journal in " + name
-                    + " was deleted or moved while it is in use: what is written to it now is lost. Start this node"
-                    + " again without it: the other nodes rebuild it, and a single node restores its backup.");
+                    + " was deleted or moved while in use, so further writes would be lost. Restart this node with an"
+                    + " empty journal: a Raft member is rebuilt by its peers, and a single node restores its backup.");
         }
     }
 
@@ -351,7 +351,7 @@ public final class SqliteStore implements JournalStore {
                 writer.execute("PRAGMA busy_timeout = " + sqlite.busyTimeout().toMillis());
             }
         } catch (SQLException | IOException e) {
-            LOG.debug("Journal file was not shortened [{}]", name, e);
+            LOG.debug("Failed to reclaim free space in the journal file [{}]", name, e);
         }
     }
 
@@ -372,8 +372,8 @@ public final class SqliteStore implements JournalStore {
 
     @Override
     public void close() {
-        open.ifPresent(closing -> {
-            open = Optional.empty();
+        openResources.ifPresent(closing -> {
+            openResources = Optional.empty();
             closing.readers().close();
             try {
                 closing.writer().close();

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One serialized {@code AtomicWrite}: events that are stored all or none. If the write is rejected, nothing is stored
+ * One serialized {@code AtomicWrite}: events that are stored atomically. If the write is rejected, nothing is stored
  * but its sequence numbers count as used.
  *
  * @param firstNr the lowest sequence number of the write

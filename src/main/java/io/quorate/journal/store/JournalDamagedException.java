@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 public final class JournalDamagedException extends JournalException {
 
     private static final String REMEDY =
-            " What is stored there cannot be trusted. If this node has peers, stop it, move"
-                    + " its journal away and start it again: they rebuild it. If it is alone, restore the journal from a backup.";
+            " The stored data cannot be trusted. If this node has peers, stop it, move its journal away and start it"
+                    + " again, so that the peers rebuild its state. On a single node, restore the journal from a backup.";
 
     private JournalDamagedException(String message, @Nullable Throwable cause) {
         super(message + REMEDY, cause);

@@ -10,7 +10,7 @@ import java.util.Optional;
  *
  * <p>All methods block. {@link #open}, {@link #write}, {@link #keepAlive}, {@link #reclaimSpace} and {@link #close}
  * must be called by one thread at a time (the writer). Any thread may call {@link #read} once {@code open} has
- * returned. Failures are a {@link JournalException} with a message for the operator.
+ * returned. Failures throw a {@link JournalException} with a message for the operator.
  */
 public interface JournalStore {
 
@@ -23,7 +23,7 @@ public interface JournalStore {
     /** A name for messages, without secrets: {@code SQLite file /var/lib/…} or {@code MySQL schema … at host:port}. */
     String name();
 
-    /** Connects, becomes the only writer, creates or checks the tables. Does nothing when open already. */
+    /** Connects, becomes the only writer, creates or checks the tables. Does nothing if already open. */
     void open();
 
     /**

@@ -41,7 +41,7 @@ public record MysqlUrl(String jdbc, String authority, String schema) {
         String name = option.split("=", 2)[0];
         switch (name) {
             case "user", "password", "password1", "password2", "password3" ->
-                throw refuse("contains the option " + name + "; use the key of that name");
+                throw refuse("contains the option " + name + "; set credentials with the keys user and password");
             case "autoreconnect", "autoreconnectforpools" ->
                 throw refuse("contains the option " + name + ", which could write an event twice");
             default -> {}

@@ -41,7 +41,7 @@ final class ReplayCheck {
     Optional<String> end(long toNr) {
         boolean toTheEnd = toNr >= stream.highestNr() && fromNr <= stream.highestNr();
         return toTheEnd && lastNr != stream.highestNr()
-                ? Optional.of("events up to number " + stream.highestNr() + " were written but are not there")
+                ? Optional.of("events up to number " + stream.highestNr() + " were written but are missing")
                 : Optional.empty();
     }
 }

@@ -38,7 +38,7 @@ public final class Schema {
         int found = version(session);
         if (found > VERSION) {
             throw new JournalException("The journal in " + store + " has table version " + found
-                    + "; this program knows versions up to " + VERSION
+                    + "; this program supports versions up to " + VERSION
                     + ". Start the newer program that wrote it, or give this one its own journal.");
         }
         return found == VERSION;

@@ -63,7 +63,7 @@ public final class Session implements AutoCloseable {
         try (var statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery(sql)) {
             if (!rows.next()) {
-                throw new SQLException("No row from: " + sql);
+                throw new SQLException("The query returned no rows: " + sql);
             }
             return String.valueOf(rows.getString(1));
         }

@@ -48,7 +48,7 @@ public final class SnapshotTable {
     }
 
     /**
-     * Writes the first {@code length} bytes as chunks numbered from {@code first}. A length of 0 writes one empty
+     * Writes the first {@code length} bytes as chunks numbered from {@code firstChunkNr}. A length of 0 writes one empty
      * chunk.
      */
     public void writeChunks(Session session, long id, int first, byte[] bytes, int length) throws SQLException {

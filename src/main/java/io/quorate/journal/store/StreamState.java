@@ -15,8 +15,8 @@ public record StreamState(long id, long highestNr, long usedNr, long deletedTo) 
 
     public StreamState {
         if (usedNr < highestNr || deletedTo > highestNr) {
-            throw new IllegalStateException("stream " + id + ": highest " + highestNr + ", used " + usedNr
-                    + ", deleted to " + deletedTo + " contradict each other");
+            throw new IllegalStateException("stream " + id + " has inconsistent sequence numbers: highestNr " + highestNr
+            + ", usedNr " + usedNr + ", deletedTo " + deletedTo);
         }
     }
 
@@ -28,7 +28,7 @@ public record StreamState(long id, long highestNr, long usedNr, long deletedTo) 
     public Optional<String> refusalReason(long firstNr) {
         if (firstNr <= highestNr) {
             return Optional.of(
-                    "number " + highestNr + " is stored already, so a second writer uses the same" + " persistence id");
+                    "number " + highestNr + " is already stored, so a second writer is using the same persistence id");
         }
         if (firstNr > usedNr + 1) {
             return Optional.of("the highest number known is " + usedNr + ", so events in between were lost");

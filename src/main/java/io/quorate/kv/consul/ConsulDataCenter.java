@@ -32,7 +32,7 @@ final class ConsulDataCenter {
     /**
      * The current content of a publication's keys.
      *
-     * @param values by key
+     * @param values the stored value of each key
      * @param stampIndex the index of the write that set the stamp; 0 if there is no stamp
      */
     private record Stored(Map<String, String> values, long stampIndex) {}
@@ -73,7 +73,7 @@ final class ConsulDataCenter {
         long stampIndex = 0;
         for (JsonNode entry : response.body()) {
             String key = entry.path("Key").asText();
-            // The prefix query also returns the keys of clusters whose names start with this name. Skip them.
+            // The prefix query also returns the keys of clusters whose names start with this cluster's name. Skip them.
             publication.keys().stream()
                     .filter(known -> withoutLeadingSlash(known).equals(key))
                     .forEach(known -> values.put(known, decoded(entry.path("Value"))));
@@ -86,12 +86,12 @@ final class ConsulDataCenter {
 
     private Optional<WriteOutcome> transact(Publication publication, Stored stored) throws StoreException {
         ArrayNode operations = NODES.arrayNode();
-        operation(operations, "cas", publication.stampKey(), publication.stamp().toString())
+        addOperation(operations, "cas", publication.stampKey(), publication.stamp().toString())
                 .put("Index", stored.stampIndex());
-        publication.pairs().forEach((key, value) -> operation(operations, "set", key, value));
+        publication.pairs().forEach((key, value) -> addOperation(operations, "set", key, value));
         publication.absentKeys().stream()
                 .filter(stored.values()::containsKey)
-                .forEach(key -> operation(operations, "delete", key, ""));
+                .forEach(key -> addOperation(operations, "delete", key, ""));
         Response response = http.send("PUT", uri("/v1/txn", ""), headers(settings), Optional.of(operations));
         if (response.status() == CONFLICT
                 && response.body().path("Errors").toString().contains(STALE)) {
@@ -103,7 +103,7 @@ final class ConsulDataCenter {
         return Optional.of(new WriteOutcome.Done());
     }
 
-    private static ObjectNode operation(ArrayNode operations, String verb, String key, String value) {
+    private static ObjectNode addOperation(ArrayNode operations, String verb, String key, String value) {
         ObjectNode operation = operations.addObject().putObject("KV");
         operation.put("Verb", verb).put("Key", withoutLeadingSlash(key));
         if (!verb.equals("delete")) {

@@ -58,7 +58,7 @@ public final class ConsulStore implements KeyValueStore {
                 ConsulDataCenter.headers(settings),
                 Optional.empty());
         if (!response.isOk() || !response.body().isArray()) {
-            throw new StoreException("the data centers are not known: " + response.excerpt());
+            throw new StoreException("cannot list the Consul data centers: " + response.excerpt());
         }
         List<String> names = new ArrayList<>();
         for (JsonNode name : response.body()) {

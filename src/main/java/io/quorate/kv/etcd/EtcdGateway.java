@@ -42,7 +42,7 @@ final class EtcdGateway {
             response = post(path, body);
         }
         if (!response.isOk()) {
-            throw new StoreException("etcd refuses: " + explain(response));
+            throw new StoreException("etcd refused the request: " + explain(response));
         }
         return response.body();
     }

@@ -23,7 +23,7 @@ public record EtcdSettings(List<URI> endpoints, String user, Secret password, Op
     public EtcdSettings {
         endpoints = List.copyOf(endpoints);
         if (endpoints.isEmpty()) {
-            throw new IllegalArgumentException("EtcdAddress is empty: name at least one member");
+            throw new IllegalArgumentException("EtcdAddress is empty: specify at least one etcd member");
         }
     }
 }

@@ -26,7 +26,7 @@ public final class EtcdStore implements KeyValueStore {
     /**
      * The current content of a publication's keys.
      *
-     * @param values by key
+     * @param values the stored value of each key
      * @param stampRevision the revision of the write that set the stamp; 0 if there is no stamp
      */
     private record Stored(Map<String, String> values, long stampRevision) {}

@@ -34,7 +34,7 @@ public final class ZooKeeperStore implements KeyValueStore {
     /**
      * The current content of a publication's keys.
      *
-     * @param values by key
+     * @param values the stored value of each key
      * @param stampVersion the version of the stamp's znode; empty if there is no stamp
      */
     private record Stored(Map<String, String> values, Optional<Integer> stampVersion) {}

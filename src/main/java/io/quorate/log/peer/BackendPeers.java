@@ -29,7 +29,7 @@ public record BackendPeers(String self, Supplier<NodeClusterStatus> status) impl
     @Override
     public CompletionStage<byte[]> ask(String node, String topic, byte[] request, Duration timeout) {
         return CompletableFuture.failedFuture(
-                new UnsupportedOperationException("nodes of a shared backend exchange no messages"));
+                new UnsupportedOperationException("nodes that share a backend cannot send messages to each other"));
     }
 
     @Override

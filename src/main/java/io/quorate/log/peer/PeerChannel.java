@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Carries requests between nodes that do not go through the replicated log, such as votes on failures and probe
- * results. Thread-safe; no method blocks.
+ * Carries requests directly between nodes, bypassing the replicated log. Examples are probe results and votes on
+ * failures. Thread-safe; no method blocks.
  */
 public interface PeerChannel {
 

@@ -63,7 +63,7 @@ public final class RaftPeerChannel implements PeerChannel {
 
     private PeerNode describe(NodeClusterStatus.MemberStatus member, Optional<AkkaMember> gossip, long lastIndex) {
         Map<String, String> labels = member.labels();
-        // A member that has never started has no version label, and is not assumed to be old.
+        // A member that has never started has no version label, and is not assumed to run an old version.
         boolean isLegacy = !member.id().equals(self)
                 && labels.containsKey(RaftNodeSettings.VERSION)
                 && !labels.containsKey(RaftNodeSettings.PEER_PROTOCOL);

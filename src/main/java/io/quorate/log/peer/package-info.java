@@ -1,5 +1,5 @@
 /**
- * Requests between nodes that bypass the replicated log.
+ * Direct requests from one node to another, which bypass the replicated log.
  *
  * <p>Read {@link io.quorate.log.peer.PeerChannel} first.
  */

@@ -78,7 +78,7 @@ final class AppliedLog {
         } catch (RuntimeException e) {
             throw new IllegalStateException(
                     "cannot read entry " + index + " of the backend's log: " + e.getMessage()
-                            + "; run the version that wrote it",
+                            + "; run the Quorate version that wrote the entry",
                     e);
         }
     }

@@ -191,7 +191,7 @@ final class BackendLoop implements Runnable {
     private void checkOtherWriters() {
         Optional<String> found = store.writerConflict();
         if (!found.equals(writerConflict)) {
-            found.ifPresent(reason -> LOG.warn("This node does not lead: {}", reason));
+            found.ifPresent(reason -> LOG.warn("This node cannot be the leader: {}", reason));
         }
         writerConflict = found;
     }
@@ -314,7 +314,7 @@ final class BackendLoop implements Runnable {
             return Optional.of(SharedLog.STOPPED);
         }
         if (failure.isEmpty() && System.nanoTime() - readAt > maxReadAge.toNanos()) {
-            return Optional.of(store.name() + " does not answer; check the server and the network");
+            return Optional.of(store.name() + " is not responding; check the server and the network");
         }
         return failure.or(() -> writerConflict);
     }

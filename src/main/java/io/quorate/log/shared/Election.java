@@ -122,7 +122,7 @@ final class Election {
     }
 
     /**
-     * The token that identifies the process that holds the lease; empty unless the holder was recently seen to renew
+     * The token of the process that holds the lease; empty unless the holder was recently seen to renew
      * the lease.
      */
     synchronized Optional<String> leader(long now) {

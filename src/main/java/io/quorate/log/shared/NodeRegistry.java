@@ -64,7 +64,7 @@ final class NodeRegistry {
         return all.stream().filter(row -> !isReplaced(row)).toList();
     }
 
-    /** Ordered by most recent heartbeat first. */
+    /** The active nodes, the one with the most recent heartbeat first. */
     Stream<Identity> active() {
         return members().stream()
                 .filter(Heartbeat::isActive)

@@ -112,7 +112,7 @@ final class SharedBackendCluster implements NodeCluster {
                         .orElseGet(() -> !node.token().equals(holder)))
                 .findFirst();
         if (successor.isEmpty() && to.isPresent()) {
-            return CompletableFuture.failedFuture(new IllegalArgumentException("no active node is called " + to.get()));
+            return CompletableFuture.failedFuture(new IllegalArgumentException("there is no active node named " + to.get()));
         }
         Identity next = successor.orElse(self);
         return whileHealthy(

@@ -49,9 +49,9 @@ public final class SharedLog implements ReplicatedLog {
     private final SharedStore store;
     private final BackendLoop loop;
     private final ProposalPipeline pipeline;
-    private final List<Consumer<ReplicatedState>> onApplied = new CopyOnWriteArrayList<>();
-    private final List<Consumer<Leadership>> onLeadership = new CopyOnWriteArrayList<>();
-    private final List<Consumer<Rewind>> onRewind = new CopyOnWriteArrayList<>();
+    private final List<Consumer<ReplicatedState>> stateListeners = new CopyOnWriteArrayList<>();
+    private final List<Consumer<Leadership>> leadershipListeners = new CopyOnWriteArrayList<>();
+    private final List<Consumer<Rewind>> rewindListeners = new CopyOnWriteArrayList<>();
 
     public SharedLog(
             StoreSettings.Mysql backend,
@@ -127,7 +127,7 @@ public final class SharedLog implements ReplicatedLog {
         if (valid.encoded().size() > store.maxPayloadBytes()) {
             throw new ChangeRejected(
                     ChangeRejected.Reason.TOO_LARGE,
-                    "the change takes " + valid.encoded().size() + " bytes and the backend accepts "
+                    "the change is " + valid.encoded().size() + " bytes and the backend accepts at most "
                             + store.maxPayloadBytes()
                             + "; split it, or raise max_allowed_packet and MySQLOrchestratorMaxAllowedPacket");
         }
@@ -169,12 +169,12 @@ public final class SharedLog implements ReplicatedLog {
 
     @Override
     public Subscription onApplied(Consumer<ReplicatedState> listener) {
-        return subscribe(onApplied, listener);
+        return subscribe(stateListeners, listener);
     }
 
     @Override
     public Subscription onLeadership(Consumer<Leadership> listener) {
-        return subscribe(onLeadership, listener);
+        return subscribe(leadershipListeners, listener);
     }
 
     @Override
@@ -190,7 +190,7 @@ public final class SharedLog implements ReplicatedLog {
     }
 
     public Subscription onRewind(Consumer<Rewind> listener) {
-        return subscribe(onRewind, listener);
+        return subscribe(rewindListeners, listener);
     }
 
     private static <T> Subscription subscribe(List<Consumer<T>> listeners, Consumer<T> listener) {
@@ -204,7 +204,7 @@ public final class SharedLog implements ReplicatedLog {
 
         @Override
         public void applied(ReplicatedState state) {
-            onApplied.forEach(listener -> listener.accept(state));
+            stateListeners.forEach(listener -> listener.accept(state));
         }
 
         /**
@@ -220,13 +220,13 @@ public final class SharedLog implements ReplicatedLog {
                         "Leader of epoch {}: {}",
                         now.epoch(),
                         now.isLeader() ? "this node" : now.leader().orElse("none"));
-                onLeadership.forEach(listener -> listener.accept(now));
+                leadershipListeners.forEach(listener -> listener.accept(now));
             }
         }
 
         @Override
         public void rewound(Rewind rewind) {
-            onRewind.forEach(listener -> listener.accept(rewind));
+            rewindListeners.forEach(listener -> listener.accept(rewind));
         }
     }
 }

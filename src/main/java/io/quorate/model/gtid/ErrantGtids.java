@@ -40,7 +40,7 @@ public final class ErrantGtids {
      * Like {@link #of}, but allows for transactions that reach the replica through its source although no ancestor
      * wrote them. Examples are transactions of Galera or Group Replication members, or from another channel of the
      * source. Such a transaction may simply be newer than the source's probe, so it counts as errant only if it is in
-     * {@code earlier}.
+     * {@code executedBeforeSourceProbe}.
      *
      * @param local the servers whose transactions cannot arrive through the source, such as the replica itself
      * @param earlier the transactions that the replica is known to have executed before the source's probe began

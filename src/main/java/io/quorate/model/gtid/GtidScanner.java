@@ -19,7 +19,7 @@ final class GtidScanner {
         return position >= text.length();
     }
 
-    /** Consumes the character and any following whitespace, if the character is next. Returns whether it was. */
+    /** Consumes the character and any following whitespace, if the character is next. Returns true if so. */
     boolean skip(char c) {
         if (isAtEnd() || text.charAt(position) != c) {
             return false;

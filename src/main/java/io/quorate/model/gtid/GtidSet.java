@@ -29,13 +29,13 @@ public sealed interface GtidSet permits OracleGtidSet, MariaDbGtidSet {
 
     boolean isEmpty();
 
-    /** Whether each transaction of {@code other} is in this set. True for an empty {@code other} of any flavour. */
+    /** Whether each transaction of {@code other} is in this set. True for an empty {@code other} of any flavor. */
     boolean contains(GtidSet other);
 
     /**
      * Transactions of either set.
      *
-     * @throws IllegalArgumentException when the flavours differ and neither set is empty
+     * @throws IllegalArgumentException when the flavors differ and neither set is empty
      */
     GtidSet union(GtidSet other);
 

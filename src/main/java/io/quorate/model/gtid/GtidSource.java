@@ -24,7 +24,7 @@ public record GtidSource(UUID uuid, String tag) implements Comparable<GtidSource
         tag = lowerCase(tag);
         if (!isTagOrNone(tag)) {
             throw new IllegalArgumentException(
-                    "GTID tag '%s': use up to 32 of a-z, 0-9, _, no digit first".formatted(tag));
+                    "invalid GTID tag '%s': use at most 32 letters, digits or underscores, and do not start with a digit".formatted(tag));
         }
     }
 
@@ -35,7 +35,7 @@ public record GtidSource(UUID uuid, String tag) implements Comparable<GtidSource
 
     /** Parses a 36-character UUID; empty for any other text, such as {@code AUTOMATIC}. */
     public static Optional<UUID> parseUuid(String text) {
-        // MariaDB has no UUID, and its probes should not each cost an exception.
+        // MariaDB has no server UUID. Return early, so that probing a MariaDB server does not throw an exception.
         if (text.isEmpty()) {
             return Optional.empty();
         }

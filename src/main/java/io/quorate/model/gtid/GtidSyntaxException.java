@@ -8,7 +8,7 @@ public final class GtidSyntaxException extends IllegalArgumentException {
     private final int position;
 
     GtidSyntaxException(String text, int position, String expected) {
-        super("GTID text, character %d: expected %s, found %s"
+        super("invalid GTID set at character %d: expected %s, found %s"
                 .formatted(position + 1, expected, found(text, position)));
         this.position = position;
     }

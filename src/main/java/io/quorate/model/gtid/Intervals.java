@@ -100,7 +100,7 @@ final class Intervals {
             while (b < other.size() && other.last(b) < from) {
                 b++;
             }
-            // The last subtracted interval may extend into this set's next interval, so b is not advanced past it.
+            // The last subtracted interval may extend into this set's next interval, so otherIndex stays on it.
             for (int hole = b; hole < other.size() && other.first(hole) <= last(a); hole++) {
                 rest.add(from, other.first(hole) - 1);
                 from = Math.max(from, other.last(hole) + 1);

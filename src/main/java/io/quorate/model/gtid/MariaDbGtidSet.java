@@ -147,7 +147,7 @@ public final class MariaDbGtidSet implements GtidSet {
         return Optional.ofNullable(domains.get(domain)).map(MariaDbDomain::last);
     }
 
-    /** The last transaction that a server wrote in a domain; empty if the set names none. */
+    /** The last transaction that a server wrote in a domain; empty if this set has no such GTID. */
     public Optional<MariaDbGtid> lastOf(long domain, long server) {
         return Optional.ofNullable(domains.get(domain)).flatMap(found -> found.lastOf(server));
     }
@@ -217,6 +217,6 @@ public final class MariaDbGtidSet implements GtidSet {
             return other;
         }
         throw new IllegalArgumentException(
-                "cannot unite GTID sets of MariaDB and MySQL: " + this + " and " + other.toLine());
+                "cannot merge a MariaDB GTID set with a MySQL GTID set: " + this + " and " + other.toLine());
     }
 }

@@ -14,7 +14,7 @@ final class OracleGtidParser {
     private static final int COMMON_INTERVALS = 8;
 
     private final GtidScanner scanner;
-    private final Map<GtidSource, Pairs> pairs = new HashMap<>();
+    private final Map<GtidSource, Pairs> builders = new HashMap<>();
 
     private OracleGtidParser(String text) {
         this.scanner = new GtidScanner(text);
@@ -24,7 +24,7 @@ final class OracleGtidParser {
         OracleGtidParser parser = new OracleGtidParser(text);
         parser.readEntries();
         Map<GtidSource, Intervals> intervals = new HashMap<>();
-        parser.pairs.forEach((source, pairs) -> intervals.put(source, pairs.intervals()));
+        parser.builders.forEach((source, builder) -> intervals.put(source, builder.build()));
         return intervals;
     }
 
@@ -61,7 +61,7 @@ final class OracleGtidParser {
         if (scanner.skip('-')) {
             last = scanner.number(first, GtidSet.MAX_SEQUENCE, "the last number of an interval,");
         }
-        pairs.computeIfAbsent(source, none -> new Pairs()).add(first, last);
+        builders.computeIfAbsent(source, none -> new Pairs()).add(first, last);
     }
 
     private static final class Pairs {
@@ -77,7 +77,7 @@ final class OracleGtidParser {
             bounds[length++] = last;
         }
 
-        Intervals intervals() {
+        Intervals build() {
             return Intervals.of(Arrays.copyOf(bounds, length));
         }
     }

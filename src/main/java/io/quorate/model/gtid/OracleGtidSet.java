@@ -152,7 +152,7 @@ public final class OracleGtidSet implements GtidSet {
             return Optional.empty();
         }
         List<Gtid> gtids = new ArrayList<>();
-        intervals.forEach((source, own) -> explode(source, own, gtids));
+        intervals.forEach((source, own) -> addGtids(source, own, gtids));
         return Optional.of(List.copyOf(gtids));
     }
 
@@ -215,10 +215,10 @@ public final class OracleGtidSet implements GtidSet {
             return other;
         }
         throw new IllegalArgumentException(
-                "cannot unite GTID sets of MySQL and MariaDB: " + toLine() + " and " + other);
+                "cannot merge a MySQL GTID set with a MariaDB GTID set: " + toLine() + " and " + other);
     }
 
-    private static void explode(GtidSource source, Intervals intervals, List<Gtid> into) {
+    private static void addGtids(GtidSource source, Intervals intervals, List<Gtid> into) {
         for (int i = 0; i < intervals.size(); i++) {
             for (long n = intervals.first(i); n <= intervals.last(i); n++) {
                 into.add(new Gtid(source, n));

@@ -140,8 +140,8 @@ public record NodesReport(
             }
             if (entry.countsOtherTime()) {
                 warnings.add("Nodes " + entry.node().id() + " and " + self
-                        + " count time from different wall-clock readings, so they disagree on when downtimes and recovery blocks end."
-                        + " If this warning stays, synchronize the clocks and restart the nodes.");
+                        + " have internal clocks that differ widely, so they disagree on when downtimes and recovery blocks end."
+                        + " If this warning persists, synchronize the clocks and restart the nodes.");
             }
         }
         return warnings;

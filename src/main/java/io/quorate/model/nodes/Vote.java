@@ -6,7 +6,7 @@ import java.util.Optional;
  * One node's vote on whether it can reach a server that is suspected to have failed.
  *
  * @param counts whether the vote counts toward the majority; false for a Raft learner
- * @param detail the node's error, or why it has no vote; may be empty
+ * @param detail the node's error, or the reason why it did not vote; may be empty
  */
 public record Vote(String node, Optional<String> dataCenter, boolean counts, State state, String detail) {
 

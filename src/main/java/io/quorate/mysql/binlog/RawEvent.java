@@ -31,7 +31,7 @@ public final class RawEvent {
      */
     public RawEvent(byte[] bytes, boolean fileHasChecksums) {
         if (bytes.length < HEADER_BYTES) {
-            throw new IllegalArgumentException("an event of " + bytes.length + " bytes has no header");
+            throw new IllegalArgumentException("a binlog event of " + bytes.length + " bytes is shorter than its header");
         }
         this.bytes = bytes;
         this.hasChecksum = fileHasChecksums && buffer().getInt(END_POSITION_OFFSET) != 0;

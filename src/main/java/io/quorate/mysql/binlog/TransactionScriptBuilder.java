@@ -65,7 +65,7 @@ final class TransactionScriptBuilder {
     boolean accept(RawEvent event, String formatDescription) {
         bytes += event.size();
         if (bytes > MAX_BYTES) {
-            fail("it is larger than " + (MAX_BYTES >> 20) + " MB");
+            fail("the transaction is larger than " + (MAX_BYTES >> 20) + " MB");
         }
         switch (event.type()) {
             case EventType.QUERY -> {
@@ -86,7 +86,7 @@ final class TransactionScriptBuilder {
             case EventType.ROWS_QUERY -> {
                 ByteBuffer body = event.body();
                 body.get();
-                comments.add("as written: " + oneLine(RawEvent.readString(body, body.remaining())));
+                comments.add("original statement: " + oneLine(RawEvent.readString(body, body.remaining())));
             }
             case EventType.INT_VARIABLE -> {
                 ByteBuffer body = event.body();
@@ -97,10 +97,10 @@ final class TransactionScriptBuilder {
                 ByteBuffer body = event.body();
                 statements.add("SET RAND_SEED1 = " + body.getLong() + ", RAND_SEED2 = " + body.getLong());
             }
-            case EventType.USER_VARIABLE -> fail("its statements use variables of their session");
-            case EventType.PAYLOAD -> fail("it is compressed (binlog_transaction_compression)");
+            case EventType.USER_VARIABLE -> fail("the transaction uses user-defined variables");
+            case EventType.PAYLOAD -> fail("the transaction is compressed (binlog_transaction_compression)");
             case EventType.XA_PREPARE -> {
-                fail("it was prepared by a transaction manager (XA)");
+                fail("the transaction is a prepared XA transaction");
                 return true;
             }
             default -> {
@@ -180,7 +180,7 @@ final class TransactionScriptBuilder {
             }
             default -> {
                 if (text.strip().toUpperCase(Locale.ROOT).startsWith("XA ")) {
-                    fail("it belongs to a transaction manager (XA)");
+                    fail("the transaction is an XA transaction");
                     return false;
                 }
                 mode.ifPresent(value -> statements.add("SET SESSION sql_mode = " + value));

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Holds one connection to one server, serializes calls on it and enforces their timeouts.
  *
  * <p>A call's timeout limits only the time that the server takes. It is extended by the network latency, and by the
- * time of a login that is making progress.
+ * time spent logging in, as long as the server keeps replying during the login.
  *
  * <p>If a reused connection turns out to be broken, the server may merely have closed it as idle or have restarted. The
  * call is then retried once on a new connection, which fails fast if the server is down.
@@ -112,7 +112,7 @@ public final class ConnectionGuard {
         if (!isAcquired) {
             // The call waited for another call on this node, not for the server, so it must not be reported as a server
             // timeout.
-            String message = "Another call to " + key + " was under way for "
+            String message = "The connection to " + key + " was still in use by another call after "
                     + deadline.limit().toMillis() + " ms";
             throw new ServerException(
                     new ProbeFailure(ProbeFailure.Kind.SERVER_ERROR, message, false),

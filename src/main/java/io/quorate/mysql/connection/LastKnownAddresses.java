@@ -73,7 +73,7 @@ public final class LastKnownAddresses {
             }
         }
         if (!isSame) {
-            throw new ConnectException("the name does not resolve, and another server has its last address " + of(key));
+            throw new ConnectException("the host name does not resolve, and a different server now uses its last known address " + of(key));
         }
         return connection;
     }

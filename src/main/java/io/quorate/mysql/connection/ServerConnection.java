@@ -164,7 +164,7 @@ public final class ServerConnection implements Session {
     public List<List<Row>> queryAll(List<String> statements) throws SQLException {
         List<List<Row>> results = executeBatch(statements);
         if (results.size() != statements.size()) {
-            String message = "%d answers to %d statements".formatted(results.size(), statements.size());
+            String message = "the server returned %d results for %d statements".formatted(results.size(), statements.size());
             throw new SQLException(message, "HY000", RESULT_COUNT_MISMATCH);
         }
         return results;

@@ -52,7 +52,7 @@ final class SocketTransport {
 
     /** Opens the TCP connection to the first address that accepts one. */
     TimedSocket connect() throws IOException {
-        IOException failure = new SocketException("No address");
+        IOException failure = new SocketException("The host has no IP address to connect to");
         for (InetAddress address : addresses) {
             try {
                 return connect(address);

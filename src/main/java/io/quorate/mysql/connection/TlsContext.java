@@ -33,7 +33,7 @@ public final class TlsContext {
                         TlsContexts.of(keyManager, TlsContexts.trust(settings.ca(), settings.skipVerify()));
                 cached = new SocketTransport.Trust(context, !settings.skipVerify());
             } catch (IllegalArgumentException e) {
-                throw new IOException("MySQLTopologySSL files: " + e.getMessage(), e);
+                throw new IOException("Cannot load the MySQLTopologySSL files: " + e.getMessage(), e);
             }
         }
         return cached;

@@ -41,8 +41,8 @@ public sealed interface Dialect permits MySqlDialect, MariaDbDialect {
     List<String> waitingAppliers();
 
     /**
-     * Lists the states explicitly, because appliers that only wait for each other also have states that begin with
-     * "Waiting for".
+     * Builds the query for {@link #waitingAppliers}. It lists the states explicitly, because appliers that only wait
+     * for each other also have states that begin with "Waiting for".
      */
     static String waitingAppliersIn(String schema) {
         return "SELECT state FROM " + schema

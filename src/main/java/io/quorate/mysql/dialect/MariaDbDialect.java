@@ -89,7 +89,7 @@ public record MariaDbDialect() implements Dialect {
                 yield ", MASTER_USE_GTID = no, MASTER_LOG_FILE = " + SqlText.quote(at.file()) + ", MASTER_LOG_POS = "
                         + at.position();
             }
-            case ORACLE_GTID -> throw new IllegalArgumentException("MariaDB has no auto-position: " + change);
+            case ORACLE_GTID -> throw new IllegalArgumentException("MariaDB does not support MySQL's GTID auto-positioning: " + change);
         };
     }
 

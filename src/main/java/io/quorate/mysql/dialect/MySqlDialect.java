@@ -97,7 +97,7 @@ public record MySqlDialect(
     @Override
     public String change(String channel, SourceChange change) {
         String prefix = prefix();
-        return change() + prefix + "HOST = " + SqlText.quote(change.source().host()) + ", " + prefix + "PORT = "
+        return changeSourceClause() + prefix + "HOST = " + SqlText.quote(change.source().host()) + ", " + prefix + "PORT = "
                 + change.source().port() + positioning(change, prefix) + change.heartbeatOption(prefix)
                 + forChannel(channel);
     }
@@ -116,23 +116,23 @@ public record MySqlDialect(
                 yield ", " + prefix + "AUTO_POSITION = 0, " + prefix + "LOG_FILE = " + SqlText.quote(at.file()) + ", "
                         + prefix + "LOG_POS = " + at.position();
             }
-            case MARIADB_GTID -> throw new IllegalArgumentException("MySQL has no MariaDB GTIDs: " + change);
+            case MARIADB_GTID -> throw new IllegalArgumentException("MySQL does not support MariaDB's GTID positioning: " + change);
         };
     }
 
     @Override
     public String setDelay(String channel, long seconds) {
-        return change() + prefix() + "DELAY = " + seconds + forChannel(channel);
+        return changeSourceClause() + prefix() + "DELAY = " + seconds + forChannel(channel);
     }
 
     @Override
     public String setCredentials(String channel, ReplicationCredentials credentials) {
-        return change() + Dialect.credentials(prefix(), credentials) + forChannel(channel);
+        return changeSourceClause() + Dialect.credentials(prefix(), credentials) + forChannel(channel);
     }
 
     @Override
     public String setOptions(String channel, Map<ChannelOption, String> options) {
-        return change() + ChannelOption.assignments(prefix(), options) + forChannel(channel);
+        return changeSourceClause() + ChannelOption.assignments(prefix(), options) + forChannel(channel);
     }
 
     @Override
@@ -192,7 +192,7 @@ public record MySqlDialect(
         return usesSourceKeyword ? "SOURCE_" : "MASTER_";
     }
 
-    private String change() {
+    private String changeSourceClause() {
         return usesSourceKeyword ? "CHANGE REPLICATION SOURCE TO " : "CHANGE MASTER TO ";
     }
 

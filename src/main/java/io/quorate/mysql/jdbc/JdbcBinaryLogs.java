@@ -147,7 +147,7 @@ final class JdbcBinaryLogs implements BinaryLogs {
             if (readOnlyRows.stream()
                     .anyMatch(row ->
                             row.isYes("closed") || row.textOrEmpty("closed").startsWith("NO_LOCK"))) {
-                throw new SQLException("it is read-only", "HY000", READ_ONLY);
+                throw new SQLException("the server is read-only", "HY000", READ_ONLY);
             }
             return session.query(statement);
         });

@@ -136,7 +136,7 @@ public final class JdbcTransactionHistory implements TransactionHistory {
             }
             session.query(Statements.setGtidNext("AUTOMATIC"));
         } catch (SQLException e) {
-            SQLException lost = new SQLException("GTID_NEXT cannot be restored: " + e.getMessage(), "08S01", e);
+            SQLException lost = new SQLException("Failed to reset GTID_NEXT to AUTOMATIC: " + e.getMessage(), "08S01", e);
             if (earlierFailure != null) {
                 lost.addSuppressed(earlierFailure);
             }

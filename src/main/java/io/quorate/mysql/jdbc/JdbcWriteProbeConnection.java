@@ -114,7 +114,7 @@ final class JdbcWriteProbeConnection implements WriteProbeConnection {
                     .map(row -> {
                         String state = row.textOrEmpty("state");
                         String reason = "A write has not been committed for " + row.numberOrZero("time")
-                                + " s; the server says: " + (state.isBlank() ? "nothing" : state);
+                                + " s; its process list state is: " + (state.isBlank() ? "(empty)" : state);
                         return LOCK_OR_SEMI_SYNC_WAIT.matcher(state).find()
                                 ? WriteCheckResult.failed(key(), startedAt, reason)
                                 : WriteCheckResult.unable(key(), startedAt, reason);

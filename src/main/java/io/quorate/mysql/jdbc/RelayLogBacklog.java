@@ -83,6 +83,7 @@ final class RelayLogBacklog {
         return true;
     }
 
+    /** Drops the extra event that was read only to find the start of the next page. */
     private static List<Row> page(List<Row> events) {
         return events.subList(0, Math.min(PAGE_SIZE, events.size()));
     }

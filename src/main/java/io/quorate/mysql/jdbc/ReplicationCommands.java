@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicationCommands {
 
-    /** Long waits are split into slices, so that none hits the read timeout. */
+    /** Long waits are split into shorter ones, so that none hits the read timeout. */
     private static final Duration SLICE = Duration.ofSeconds(2);
     /** {@code Unknown system variable}. */
     private static final int NO_SUCH_VARIABLE = 1193;
@@ -245,7 +245,7 @@ public final class ReplicationCommands {
             Duration slice = Deadline.shorter(deadline.remaining(), SLICE);
             Optional<String> result = Row.firstOf(run(session, dialect -> dialect.awaitExecuted(set, slice)));
             if (result.isEmpty()) {
-                throw new SQLException("The server cannot wait for " + set.toLine());
+                throw new SQLException("The server's GTID wait function returned no result for " + set.toLine());
             }
             if (result.get().equals("0")) {
                 return true;
@@ -285,8 +285,8 @@ public final class ReplicationCommands {
                 return;
             }
             throw new SQLException(
-                    "No plugin for semi-synchronous replication is loaded; " + installPluginSql(name, profile.version())
-                            + " loads it",
+                    "No plugin for semi-synchronous replication is loaded; load it with "
+                    + installPluginSql(name, profile.version()),
                     "HY000",
                     NO_SUCH_VARIABLE);
         }

@@ -56,7 +56,7 @@ public final class Statements {
         return List.of(
                 NetTimeoutOverride.assignment(Integer.toString(ServerGateway.SHORT_CONNECT_TIMEOUT_SECONDS)),
                 dialect.start(channel, ReplicationThreads.BOTH),
-                NetTimeoutOverride.assignment("<what it was before>"));
+                NetTimeoutOverride.assignment("<original value>"));
     }
 
     public String startUntil(String channel, BinlogCoordinates until) {
@@ -75,7 +75,7 @@ public final class Statements {
     /** Uses a placeholder for the options, which are read only when the statement is sent. */
     public String copyOptions(String channel, InstanceKey from) {
         return dialect.setOptions(
-                channel, Map.of(ChannelOption.SSL, "<this and the other connection options of " + from + ">"));
+                channel, Map.of(ChannelOption.SSL, "<SSL and other connection options copied from " + from + ">"));
     }
 
     public String disableTls(String channel) {
@@ -202,7 +202,7 @@ public final class Statements {
     /** Sent before making the server writable; see {@link io.quorate.mysql.TransactionHistory#continueNumbering}. */
     public List<String> continueNumbering() {
         return version.isMariaDb()
-                ? List.of(setReplicaPosition("<its applied position; sent only if its binary log is behind that>"))
+                ? List.of(setReplicaPosition("<applied GTID position; sent only if the binary log position is lower>"))
                 : List.of();
     }
 

@@ -73,7 +73,7 @@ record TrialChannel(ServerGateway server, Calls calls, ReplicationCommands comma
                 }
                 session.query("SELECT SLEEP(0.01)");
             }
-            return Optional.of("no answer within " + TIMEOUT.toSeconds() + " s");
+            return Optional.of("the source did not respond within " + TIMEOUT.toSeconds() + " s");
         } finally {
             netTimeout.restore(session);
         }

@@ -121,7 +121,7 @@ final class UnstoredAccounts {
                 throw e;
             }
             LOG.warn(
-                    "ReplicationCredentialsQuery failed with error [{}], so a channel starts without its account",
+                    "ReplicationCredentialsQuery failed with error [{}], so the channel is started without credentials",
                     e.getErrorCode());
             return Optional.empty();
         }

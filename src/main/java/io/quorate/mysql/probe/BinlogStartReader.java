@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads a primary's {@link BinlogStart} once for each connection, and again after its binary logs were reset or it has been a replica. Used by one thread at a time. */
+/**
+ * Reads a primary's {@link BinlogStart} once for each connection. It is read again if the server's binary logs were
+ * reset, or if the server has been a replica in the meantime. Used by one thread at a time.
+ */
 final class BinlogStartReader {
 
     /**
@@ -48,7 +51,7 @@ final class BinlogStartReader {
         boolean isReadOnlyReplica = variables.isYes("read_only")
                 && !results.getOrDefault(ProbeQuery.CHANNELS, List.of()).isEmpty();
         if (known.isPresent() && (isReadOnlyReplica || wasReset(known.get(), file))) {
-            // A former primary is often rebuilt. Its old start would make later transactions look lost.
+            // A former primary is often rebuilt. The cached value would then make later transactions look lost.
             reset();
         }
         if (known.isPresent() || attempts == MAX_ATTEMPTS) {

@@ -146,8 +146,7 @@ public final class InstanceReader {
     }
 
     /**
-     * Whether the stored account is the channel's own and has a password or certificate. An account with neither cannot
-     * be told from one whose password was given to START REPLICA, so it counts as unusable.
+     * Whether the stored account is the channel's own and has a password or certificate. An account with neither cannot be distinguished from one whose password was given to START REPLICA, so it counts as unusable.
      */
     private static boolean isUsable(Row stored, ReplicationChannel channel) {
         String user = stored.textOrEmpty("user_name");

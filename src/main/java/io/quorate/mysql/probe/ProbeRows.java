@@ -12,11 +12,11 @@ import java.util.Optional;
 /**
  * The raw results of one probe.
  *
- * @param results of the built-in queries; a query that was skipped or failed is absent
- * @param userResults of the configured queries; a query without a result is absent
- * @param uptime of the server process
+ * @param results the results of the built-in queries; a query that was skipped or failed is absent
+ * @param userResults the results of the configured queries; a query without a result is absent
+ * @param uptime the uptime of the server process
  * @param refusesClients whether the server has recently refused clients at its connection limit
- * @param errors of the failed queries, keyed by description or configuration key
+ * @param errors the error messages of the failed queries, keyed by description or configuration key
  */
 public record ProbeRows(
         ServerVersion version,
@@ -27,7 +27,7 @@ public record ProbeRows(
         Optional<BinlogStart> logStart,
         Map<String, String> errors) {
 
-    /** Creates results that have no errors and no {@code logStart}. */
+    /** Creates results that have no errors and no {@code binlogStart}. */
     public ProbeRows(
             ServerVersion version,
             Map<ProbeQuery, List<Row>> results,

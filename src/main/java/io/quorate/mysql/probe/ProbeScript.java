@@ -187,7 +187,7 @@ public final class ProbeScript {
                                 .waitingCommits()
                         == 0) {
             throw SqlErrors.blocked(statement(ProbeQuery.BINLOG_POSITION)
-                    + " is blocked, and not by semi-sync; check the disk and the process list");
+                    + " is blocked although no commit is waiting for semi-sync; check the disk and the process list");
         }
         if (haveAccountsChanged(results) && !queries.contains(ProbeQuery.CREDENTIALS)) {
             results.putAll(executeNow(session, ProbeQuery.CREDENTIALS, blocked));
@@ -226,7 +226,7 @@ public final class ProbeScript {
                 .errors()
                 .forEach((userQuery, error) -> errors.put(userQuery.key().name(), error));
         if (isBinlogBlocked) {
-            errors.put(ProbeQuery.BINLOG_POSITION.description(), "the statement waits for a semi-sync acknowledgement");
+            errors.put(ProbeQuery.BINLOG_POSITION.description(), "the statement is waiting for a semi-sync acknowledgement");
         }
         return errors;
     }

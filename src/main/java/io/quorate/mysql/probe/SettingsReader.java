@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Reads {@link ServerSettings}. They arrive in one column, because the driver's cost grows with the number of columns, and
- * are parsed only when they change. Used by one thread at a time.
+ * Reads {@link ServerSettings}. The settings are selected as a single column, because the driver's cost grows with the
+ * number of columns. They are parsed only when they change. Used by one thread at a time.
  */
 final class SettingsReader {
 
@@ -64,7 +64,7 @@ final class SettingsReader {
     ServerSettings read(Row variables, List<Row> persisted) {
         String text = variables.textOrEmpty(COLUMN);
         if (!text.equals(lastText) || !persisted.equals(lastPersisted)) {
-            last = new ServerSettings(values(text), persisted(persisted));
+            last = new ServerSettings(values(text), parsePersisted(persisted));
             lastText = text.intern();
             lastPersisted = persisted;
         }
@@ -84,7 +84,7 @@ final class SettingsReader {
         return values;
     }
 
-    private static Map<String, String> persisted(List<Row> rows) {
+    private static Map<String, String> parsePersisted(List<Row> rows) {
         Map<String, String> values = new HashMap<>();
         for (Row row : rows) {
             values.put(ServerSettings.currentName(row.textOrEmpty("variable_name")), row.textOrEmpty("variable_value"));

@@ -65,9 +65,9 @@ public final class KnownPeers implements PeerNames {
         }
     }
 
-    private static Set<InstanceKey> without(Set<InstanceKey> all, InstanceKey one) {
+    private static Set<InstanceKey> without(Set<InstanceKey> all, InstanceKey removedKey) {
         TreeSet<InstanceKey> rest = new TreeSet<>(all);
-        rest.remove(one);
+        rest.remove(removedKey);
         return rest;
     }
 
@@ -123,7 +123,7 @@ public final class KnownPeers implements PeerNames {
 
     private InstanceKey find(InstanceKey named, String uuid, boolean isConnected) {
         InstanceKey byName =
-                registered(named).orElseGet(() -> new InstanceKey(resolver.resolve(named.host()), named.port()));
+                serverRegisteredAs(named).orElseGet(() -> new InstanceKey(resolver.resolve(named.host()), named.port()));
         // A disconnected replica may still report the UUID of its previous source.
         boolean isCertain = uuid.isEmpty() || !isConnected || uuid.equals(uuids.get(byName));
         if (uuids.containsKey(byName) && isCertain) {
@@ -138,13 +138,13 @@ public final class KnownPeers implements PeerNames {
     }
 
     /** The server for which the name was registered, unless a probed server really has that name. */
-    private Optional<InstanceKey> registered(InstanceKey named) {
-        Map<InstanceKey, String> all = registered.get();
-        if (all.isEmpty() || uuids.containsKey(named)) {
+    private Optional<InstanceKey> serverRegisteredAs(InstanceKey named) {
+        Map<InstanceKey, String> namesByServer = registered.get();
+        if (namesByServer.isEmpty() || uuids.containsKey(named)) {
             return Optional.empty();
         }
         Set<InstanceKey> matches = new TreeSet<>();
-        all.forEach((key, name) -> {
+        namesByServer.forEach((key, name) -> {
             if (key.port() == named.port() && name.equalsIgnoreCase(named.host())) {
                 matches.add(key);
             }

@@ -73,7 +73,7 @@ public final class RegisteredNames {
                     alias,
                     source);
         } catch (ServerException e) {
-            LOG.warn("{} is registered for {}, whose own name is used: {}", alias, source, e.getMessage());
+            LOG.warn("Cannot verify the name {} registered for {}; using the server's own name: {}", alias, source, e.getMessage());
         }
         return false;
     }

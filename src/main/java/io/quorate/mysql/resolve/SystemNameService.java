@@ -63,7 +63,7 @@ public final class SystemNameService implements NameService {
             throw unwrapped(e.getCause(), host);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while " + host + " was looked up");
+            throw new InterruptedIOException("interrupted during the DNS lookup of " + host);
         }
     }
 

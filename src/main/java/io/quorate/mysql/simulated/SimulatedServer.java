@@ -147,8 +147,8 @@ final class SimulatedServer {
     private static Map<String, String> pairs(String text) {
         Map<String, String> pairs = new LinkedHashMap<>();
         for (String pair : text.replace('\n', ' ').split(" ")) {
-            int equals = pair.indexOf('=');
-            pairs.put(pair.substring(0, equals), pair.substring(equals + 1));
+            int separator = pair.indexOf('=');
+            pairs.put(pair.substring(0, separator), pair.substring(separator + 1));
         }
         return pairs;
     }

@@ -1,5 +1,5 @@
 /**
- * In-memory MySQL servers on which Quorate rehearses a failover. They speak the client protocol, so the real driver and
+ * In-memory MySQL servers for Quorate's warm-up failover. They speak the client protocol, so the real driver and
  * gateways run, but they open no socket and resolve no name. They model only what the failover of an idle primary
  * needs.
  *

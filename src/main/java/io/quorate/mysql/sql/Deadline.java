@@ -2,7 +2,7 @@ package io.quorate.mysql.sql;
 
 import java.time.Duration;
 
-/** A moment after which a call must have ended. */
+/** The time by which a call must have ended. */
 public final class Deadline {
 
     private final long at;

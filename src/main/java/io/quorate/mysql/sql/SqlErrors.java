@@ -35,7 +35,7 @@ public final class SqlErrors {
 
     private static final int SHUTTING_DOWN = 1053;
 
-    /** Negative, so that these codes cannot collide with server errors. */
+    /** Quorate's own error codes are negative, so that they cannot collide with server errors. */
     private static final int BLOCKED = -2;
 
     private static final int NOT_SENT = -3;
@@ -105,7 +105,7 @@ public final class SqlErrors {
     }
 
     public static ServerException timeout(InstanceKey key, Duration limit, Exception error, boolean isPartial) {
-        String message = "%s did not finish its answer within %d ms".formatted(key, limit.toMillis());
+        String message = "%s did not finish responding within %d ms".formatted(key, limit.toMillis());
         return new ServerException(new ProbeFailure(Kind.TIMEOUT, message, isPartial), 0, error);
     }
 
@@ -146,7 +146,7 @@ public final class SqlErrors {
             case TIMEOUT -> key + " is unreachable: " + firstLine(root);
             case UNKNOWN_HOST -> "The name of " + key + " cannot be resolved to an address";
             case TLS ->
-                "No encrypted connection to " + key + ": "
+                "Cannot open a TLS connection to " + key + ": "
                         + firstLine(cause(error, SSLException.class).orElseThrow());
             case REFUSED -> key + " refused or broke the connection: " + firstLine(root);
             case ACCESS_DENIED, TOO_MANY_CONNECTIONS, SERVER_ERROR -> key + ": " + firstLine(root);

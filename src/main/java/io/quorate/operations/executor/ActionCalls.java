@@ -142,7 +142,7 @@ public final class ActionCalls implements ServerAction.Visitor<Call> {
             throws ServerException {
         List<String> files = logs.list().stream().map(BinaryLogFile::name).toList();
         if (!files.contains(action.file())) {
-            String range = files.isEmpty() ? "none at all" : files.get(0) + " to " + files.get(files.size() - 1);
+            String range = files.isEmpty() ? "no binary logs" : files.get(0) + " to " + files.get(files.size() - 1);
             return Optional.of("it has no binary log " + action.file() + "; it has " + range);
         }
         if (action.maxReaders().isEmpty()) {
@@ -152,8 +152,8 @@ public final class ActionCalls implements ServerAction.Visitor<Call> {
         int known = action.maxReaders().getAsInt();
         return readers.size() <= known
                 ? Optional.empty()
-                : Optional.of(readers.size() + " read its binary log, " + known
-                        + " of them are known replicas; the readers' hosts: " + readers);
+                : Optional.of(readers.size() + " connection(s) read its binary log, but it has only " + known
+                + " known replica(s); the readers' hosts: " + readers);
     }
 
     @Override

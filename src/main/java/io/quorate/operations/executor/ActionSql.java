@@ -102,7 +102,7 @@ final class ActionSql implements ServerAction.Visitor<List<String>> {
         return List.of(
                 Statements.INSTALL_CLONE,
                 Statements.allowDonor(donor),
-                Statements.cloneFrom(donor, "<own account>", Secret.of("<hidden>")));
+                Statements.cloneFrom(donor, "<topology account>", Secret.of("<hidden>")));
     }
 
     @Override

@@ -53,7 +53,7 @@ final class CloneRunner {
     private static String withRemedy(ServerException e) {
         return e.getMessage()
                 + switch (e.errorNumber()) {
-                    case 1227 -> "; GRANT it to the topology account on that server";
+                    case 1227 -> "; GRANT that privilege to the topology account on that server";
                     case 1142 ->
                         "; INSTALL PLUGIN clone SONAME 'mysql_clone.so' there, or GRANT INSERT ON mysql.plugin";
                     case 1126 -> "; this installation of MySQL lacks the clone plugin";

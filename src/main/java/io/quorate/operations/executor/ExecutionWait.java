@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 /** Waits until a replica has executed a GTID set or its relay logs, and gives up early when replication is broken. */
 final class ExecutionWait {
 
+    /** The wait is split into slices of this length, and the replica's state is checked after each slice. */
     private static final Duration SLICE = Duration.ofSeconds(2);
 
     /**

@@ -67,7 +67,7 @@ final class HistoryReset {
 
     private Optional<String> replace(GtidSet kept) {
         return attempt(() -> history.reset())
-                .map(why -> "its binary logs could not be reset: " + why + "; if they were, then " + manualRemedy(kept))
+                .map(why -> "its binary logs could not be reset: " + why + "; if they were reset anyway, " + manualRemedy(kept))
                 .or(() -> restoreOrExplain(kept));
     }
 
@@ -83,7 +83,7 @@ final class HistoryReset {
     Optional<String> restore(GtidSet kept) throws ServerException {
         GtidSet present = status.read().executed().orElse(kept);
         if (!present.isEmpty()) {
-            return Optional.of("its gtid_executed is " + present.toLine());
+            return Optional.of("its gtid_executed is not empty: " + present.toLine());
         }
         Optional<String> failure = attempt(() -> history.setPurged(kept));
         if (failure.isPresent()) {

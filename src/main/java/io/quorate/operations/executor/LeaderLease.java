@@ -13,8 +13,8 @@ import java.util.Optional;
 public record LeaderLease(ReplicatedLog log, long epoch, Optional<String> self) implements StepGuard {
 
     public static LeaderLease now(ReplicatedLog log) {
-        Leadership now = log.leadership();
-        return new LeaderLease(log, now.epoch(), now.isLeader() ? now.leader() : Optional.empty());
+        Leadership leadership = log.leadership();
+        return new LeaderLease(log, leadership.epoch(), leadership.isLeader() ? leadership.leader() : Optional.empty());
     }
 
     @Override

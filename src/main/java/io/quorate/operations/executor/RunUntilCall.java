@@ -32,7 +32,7 @@ final class RunUntilCall {
      * Returns why the replica did not reach the coordinates; empty if it did.
      *
      * <p>When it returns a reason, both replication threads have been stopped. The exception is a SQL thread that has
-     * made no progress for {@code STUCK_AFTER} when {@code reasonToStop} ends the wait: then only the I/O thread is
+     * made no progress for {@code STALL_TIMEOUT} when {@code reasonToStop} ends the wait: then only the I/O thread is
      * stopped.
      */
     Optional<String> run(Step.RunUntil step, BinlogCoordinates until) throws ServerException {
@@ -63,7 +63,7 @@ final class RunUntilCall {
                 boolean isStuck = reasonToStop.get().isPresent() && stall.isOver();
                 connection.stopReplication(step.channel(), isStuck ? ReplicationThreads.IO : ReplicationThreads.BOTH);
                 return Optional.of(why.orElse("it has reached "
-                        + channel.map(c -> c.executedCoordinates().toString()).orElse("nowhere") + " instead of "
+                        + channel.map(c -> c.executedCoordinates().toString()).orElse("no position") + " instead of "
                         + until));
             }
             tasks.sleep(StepCalls.POLL_INTERVAL);

@@ -70,7 +70,7 @@ public record ServerStepsReport(ServerSteps serverSteps, List<StepReport> steps,
                 .map(StepReport::step)
                 .toList();
         if (!rolledBack.isEmpty()) {
-            text.append("; then: ").append(join(rolledBack));
+            text.append("; rollback: ").append(join(rolledBack));
         }
         rollback.stream()
                 .filter(s -> !s.outcome().isDone())

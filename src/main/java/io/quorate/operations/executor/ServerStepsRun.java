@@ -133,7 +133,8 @@ final class ServerStepsRun {
 
     /**
      * Returns why the guard rejects the next change; empty if the change may run. If the rejection may be temporary,
-     * waits up to {@code MAX_DOUBT} for it to end, because a half-finished plan is worse than a late plan.
+     * waits up to {@code LEADERSHIP_CONFIRMATION_TIMEOUT} for it to end, because a half-finished plan is worse than a
+     * late plan.
      */
     private Optional<String> objection() {
         Deadline deadline = tasks.deadline(LEADERSHIP_CONFIRMATION_TIMEOUT);

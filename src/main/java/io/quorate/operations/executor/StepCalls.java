@@ -180,7 +180,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
 
     @Override
     public Call readPositions(Step.ReadPositions step) {
-        return statement(() -> results.status(step.key(), connection.readStatus()));
+        return statement(() -> results.recordStatus(step.key(), connection.readStatus()));
     }
 
     @Override
@@ -215,7 +215,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
             if (step.position().isPresent() && at.isEmpty()) {
                 return notRead(step.position().get());
             }
-            at.ifPresent(coordinates -> results.startCoordinates(step.key(), coordinates));
+            at.ifPresent(coordinates -> results.recordStartCoordinates(step.key(), coordinates));
             connection.changeSource(step.channel(), new SourceChange(step.source(), positioning, at));
             at.filter(coordinates -> isVerified(step)).ifPresent(coordinates -> recordEquivalence(step, coordinates));
             return Optional.empty();

@@ -16,7 +16,7 @@ public interface StepGuard {
     Optional<String> objection();
 
     /**
-     * Whether the current {@code objection()} may be temporary, so that the caller should wait briefly and check again.
+     * Whether the current rejection may be temporary, so that the caller should wait briefly and check again.
      */
     default boolean isInDoubt() {
         return false;

@@ -40,7 +40,7 @@ final class StepResults {
         return correlationCache;
     }
 
-    void status(InstanceKey key, ReplicationStatus status) {
+    void recordStatus(InstanceKey key, ReplicationStatus status) {
         statuses.put(key, status);
     }
 
@@ -49,7 +49,7 @@ final class StepResults {
     }
 
     /** Records the coordinates at which the replica starts to read from its new source. */
-    void startCoordinates(InstanceKey replica, BinlogCoordinates at) {
+    void recordStartCoordinates(InstanceKey replica, BinlogCoordinates at) {
         startCoordinates.put(replica, at);
     }
 

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** One {@link CallWatchdog} for each server that a step calls: its own, and others such as the replica's new source. */
+/** One {@link CallWatchdog} for each server that a step calls, such as the replica and its new source. */
 final class StepWatchdogs implements AutoCloseable {
 
     private final ServerStepsRun.Shared shared;

@@ -5,7 +5,7 @@ import io.quorate.model.ProbeFailure;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The precondition that a refused request failed. Finer than {@link RefusalCode}, and neither stored nor published. */
+/** The precondition that a refused request failed. More specific than {@link RefusalCode}; internal only. */
 public enum Cause {
     UNKNOWN_SERVER,
     NOTHING_TO_FORGET,

@@ -63,7 +63,7 @@ public final class EventHandover {
                 .collect(Collectors.toSet());
         List<Name> missing =
                 events.stream().filter(name -> !present.contains(name)).toList();
-        return missing.isEmpty() ? Optional.empty() : Optional.of("it lacks " + missing + "; create them there");
+        return missing.isEmpty() ? Optional.empty() : Optional.of("it lacks " + missing + "; create these events there");
     }
 
     /** Returns why events may stop running after the change of primary, including any {@link #obstacle}. */

@@ -60,7 +60,7 @@ public record OperationPolicy(
     public OperationPolicy {
         if (maxConcurrency < 1) {
             throw new IllegalArgumentException(
-                    "MaxConcurrentReplicaOperations must be at least 1, is " + maxConcurrency);
+                    "MaxConcurrentReplicaOperations must be at least 1, but is " + maxConcurrency);
         }
     }
 

@@ -45,8 +45,17 @@ public enum RefusalCode {
     /** This node is not the leader. */
     NOT_LEADING;
 
-    /** The name in the API, such as {@code cannot-replicate}. */
+    /** The name in the API, such as {@code cannot-replicate}. API names are released and must not change. */
     public String apiName() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return switch (this) {
+        case RING -> "ring";
+        case OWN_TRANSACTIONS -> "own-transactions";
+        case NO_MARKERS -> "no-markers";
+        case LAGS -> "lags";
+        case TOO_COMPLEX -> "too-complex";
+        case NOBODY -> "nobody";
+        case NOT_LEADING -> "not-leading";
+        default -> name().toLowerCase(Locale.ROOT).replace('_', '-');
+        };
     }
 }

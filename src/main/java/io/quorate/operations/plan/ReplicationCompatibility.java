@@ -111,7 +111,7 @@ public record ReplicationCompatibility(boolean verifiesFilters, Duration reasona
         if (isIncompatible) {
             reasons.add(new Reason(
                     Cause.GTID_INCOMPATIBLE.of(replica.key(), source.key()),
-                    replica.key() + " has gtid_mode " + replicaMode + " and cannot follow " + source.key()
+                    replica.key() + " has gtid_mode " + replicaMode + " and cannot replicate from " + source.key()
                             + ", which has " + sourceMode));
         }
     }

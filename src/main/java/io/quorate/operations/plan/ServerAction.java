@@ -209,7 +209,7 @@ public sealed interface ServerAction {
         public String describe() {
             return "delete its binary logs before " + file
                     + (maxReaders.isPresent()
-                            ? ", if no more than " + maxReaders.getAsInt() + " read them"
+                            ? ", if no more than " + maxReaders.getAsInt() + " connection(s) read them"
                             : ", even if they are being read");
         }
 

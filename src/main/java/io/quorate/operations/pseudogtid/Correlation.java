@@ -57,7 +57,7 @@ public final class Correlation {
 
     /** Returns the reason for a failure; empty on success. */
     public Optional<String> run() throws ServerException {
-        String reason = "it has no binary log or relay log to match";
+        String reason = "the replica has no binary log or relay log to match";
         for (Kind kind : step.logKinds()) {
             try {
                 Optional<BinlogCoordinates> end = end(kind);
@@ -140,12 +140,12 @@ public final class Correlation {
                 String missing = "the binary logs of " + step.target() + " lack '" + replicaSide.text()
                         + "', the last Pseudo-GTID entry of " + replica();
                 if (!isTargetReplicating() || timeLimit.isExpired()) {
-                    throw new CorrelationException(missing + ": it is behind, has purged it, or never had it");
+                    throw new CorrelationException(missing + ": the target is lagging, has purged the entry, or never received it");
                 }
                 tasks.sleep(Duration.ofMillis(200));
             }
         }
-        correlationCache.entry(step.target(), targetSide.get());
+        correlationCache.putEntry(step.target(), targetSide.get());
         return targetSide.get();
     }
 
@@ -170,8 +170,8 @@ public final class Correlation {
                             .map(what -> "the logs of " + replica() + " and " + step.target() + " differ " + what);
                 }
                 case FOUND -> {
-                    remember(kind, comparison);
-                    correlationCache.matchedCoordinates(
+                remember(kind, comparison);
+                correlationCache.putMatchedCoordinates(
                             replica(), step.target(), comparison.coordinates().orElseThrow());
                     return Optional.empty();
                 }
@@ -180,7 +180,7 @@ public final class Correlation {
     }
 
     private void remember(Kind kind, LogComparison comparison) {
-        comparison.lastMatch().ifPresent(pair -> correlationCache.lastMatch(replica(), step.target(), kind, pair));
+        comparison.lastMatch().ifPresent(pair -> correlationCache.putLastMatch(replica(), step.target(), kind, pair));
     }
 
     /** Adds the next page of the replica's log to the comparison, up to the replica's executed position. */

@@ -27,7 +27,7 @@ public final class CorrelationCache {
         return Optional.ofNullable(coordinates.get(new ServerPair(replica, target)));
     }
 
-    void matchedCoordinates(InstanceKey replica, InstanceKey target, BinlogCoordinates matched) {
+    void putMatchedCoordinates(InstanceKey replica, InstanceKey target, BinlogCoordinates matched) {
         coordinates.put(new ServerPair(replica, target), matched);
     }
 
@@ -36,7 +36,7 @@ public final class CorrelationCache {
         return Optional.ofNullable(pairs.get(new ComparisonKey(new ServerPair(replica, target), kind)));
     }
 
-    void lastMatch(InstanceKey replica, InstanceKey target, Kind kind, Pair last) {
+    void putLastMatch(InstanceKey replica, InstanceKey target, Kind kind, Pair last) {
         pairs.put(new ComparisonKey(new ServerPair(replica, target), kind), last);
     }
 
@@ -45,7 +45,7 @@ public final class CorrelationCache {
         return Optional.ofNullable(entries.get(new EntryKey(server, text)));
     }
 
-    void entry(InstanceKey server, LoggedEvent event) {
+    void putEntry(InstanceKey server, LoggedEvent event) {
         entries.put(new EntryKey(server, event.text()), event);
     }
 }

@@ -23,9 +23,9 @@ final class FileNumber {
         if (digits == 0 || !number.matches("\\d{1,18}")) {
             return Optional.empty();
         }
-        long shifted = Long.parseLong(number) + by;
-        return shifted < 1
+        long newNumber = Long.parseLong(number) + by;
+        return newNumber < 1
                 ? Optional.empty()
-                : Optional.of(file.substring(0, digits) + ("%0" + number.length() + "d").formatted(shifted));
+                : Optional.of(file.substring(0, digits) + ("%0" + number.length() + "d").formatted(newNumber));
     }
 }

@@ -67,7 +67,7 @@ public final class RelayLogs {
                 ownEvent.coordinates().kind());
         LoggedEvent otherEvent = new PseudoGtidSearch(other.log, timeLimit)
                 .last(event -> isSame(ownEvent, event), otherEnd)
-                .orElseThrow(() -> new CorrelationException("the other relay logs do not hold " + ownEvent));
+                .orElseThrow(() -> new CorrelationException("the other replica's relay logs do not contain " + ownEvent));
         BinlogCoordinates next = other.nextCoordinates(otherEvent).orElse(otherEvent.coordinates());
         return List.of(ownEvent.coordinates(), otherEvent.coordinates(), next);
     }

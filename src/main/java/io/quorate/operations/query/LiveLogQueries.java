@@ -150,7 +150,7 @@ final class LiveLogQueries implements LogQueries {
             return last.map(e -> Checked.of(
                             new Entry(e.event().coordinates(), e.event().text(), e.next())))
                     .orElseGet(() -> Checked.refused(
-                            RefusalCode.NOBODY, "nothing that " + key + " has executed is in its relay logs any more"));
+                            RefusalCode.NOBODY, "the relay logs of " + key + " no longer contain any executed event"));
         });
     }
 
@@ -211,8 +211,8 @@ final class LiveLogQueries implements LogQueries {
     private static Optional<String> checkSameSource(Replica one, Replica other) {
         return one.source().equals(other.source())
                 ? Optional.empty()
-                : Optional.of(one.key() + " replicates from " + one.source() + ", " + other.key() + " from "
-                        + other.source() + ": their relay logs have nothing in common");
+                : Optional.of(one.key() + " replicates from " + one.source() + " but " + other.key() + " replicates from "
+                        + other.source() + ", so their relay logs have nothing in common");
     }
 
     @Override

@@ -104,7 +104,7 @@ public final class LiveServerQueries implements ServerQueries {
                 .then(files -> files.isEmpty()
                         ? Checked.refused(
                                 RefusalCode.PURGED,
-                                "the binary logs of " + key + " do not hold " + wanted.toLine() + " any more")
+                                "the binary logs of " + key + " no longer contain " + wanted.toLine())
                         : Checked.of(BinlogCoordinates.binary(files.get(0), 4)));
     }
 

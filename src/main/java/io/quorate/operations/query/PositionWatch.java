@@ -80,7 +80,7 @@ final class PositionWatch {
                 return refused(
                         RefusalCode.WRONG_STATE,
                         key + " has executed up to " + executed + ", not " + target
-                                + ", and its SQL thread does not run");
+                                + ", and its SQL thread is not running");
             }
             return !deadline.isOver()
                     ? Optional.empty()

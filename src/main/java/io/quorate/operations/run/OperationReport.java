@@ -111,6 +111,7 @@ public sealed interface OperationReport {
                     .toList();
         }
 
+        /** Whether the plan ran to its end, or completed this server's steps before it was aborted. */
         private boolean isReached(InstanceKey key) {
             return report.abortedAt().isEmpty()
                     || report.servers().stream().anyMatch(s -> s.key().equals(key) && s.isDone());

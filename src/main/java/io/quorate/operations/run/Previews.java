@@ -94,8 +94,8 @@ final class Previews {
         previousStates.removeAll(now.serverStates());
         String changed = "the topology has changed since plan " + planId + " was shown: ";
         return currentStates.isEmpty() && previousStates.isEmpty()
-                ? changed + "other steps are needed now"
-                : changed + "it was: " + String.join("; ", previousStates) + "; it is: "
+                ? changed + "the operation now needs different steps"
+                : changed + "previously: " + String.join("; ", previousStates) + "; now: "
                         + String.join("; ", currentStates);
     }
 }

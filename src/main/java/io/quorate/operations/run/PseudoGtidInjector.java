@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class PseudoGtidInjector {
 
-    /** How often {@link #injectAll()} is to be called. */
+    /** How often {@link #injectAll()} should be called. */
     public static final Duration INJECTION_INTERVAL = Duration.ofSeconds(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(PseudoGtidInjector.class);

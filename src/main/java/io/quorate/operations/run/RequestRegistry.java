@@ -34,7 +34,7 @@ public record RequestRegistry(ReplicatedLog log, InstantSource clock, String nod
                 byte[] hash = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
                 return new Request(id, what, HexFormat.of().formatHex(hash, 0, 16));
             } catch (NoSuchAlgorithmException e) {
-                throw new IllegalStateException("every Java has SHA-256", e);
+                throw new IllegalStateException("the JVM does not provide SHA-256", e);
             }
         }
 

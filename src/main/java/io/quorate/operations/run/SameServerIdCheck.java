@@ -120,7 +120,7 @@ final class SameServerIdCheck {
     }
 
     /**
-     * Reads the binary log to find the {@code server_id} of the first wanted transaction. All wanted transactions have
+     * Reads the binary log to find the {@code server_id} of the first target transaction. All target transactions have
      * the same UUID. If that transaction is not found in time, returns the {@code server_id} of the last transaction
      * read with that UUID, or empty if none was read.
      */
@@ -146,7 +146,7 @@ final class SameServerIdCheck {
         return earlier;
     }
 
-    /** Returns the newest binary log file whose {@code Previous_gtids} contains none of the wanted transactions. */
+    /** Returns the newest binary log file whose {@code Previous_gtids} contains none of the target transactions. */
     private static Optional<String> firstFile(BinaryLogs logs, OracleGtidSet wanted) throws ServerException {
         List<BinaryLogFile> files = logs.list();
         for (int i = files.size() - 1; i >= 0; i--) {

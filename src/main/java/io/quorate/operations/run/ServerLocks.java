@@ -97,7 +97,7 @@ final class ServerLocks implements StepGuard {
     /** Describes each active lock on these servers, with its owner and reason. */
     List<String> describeActiveLocks(NavigableSet<InstanceKey> keys) {
         return active(keys).stream()
-                .map(lock -> lock.key() + " is in maintenance, by " + lock.owner() + ": " + lock.reason())
+                .map(lock -> lock.key() + " is in maintenance, started by " + lock.owner() + ": " + lock.reason())
                 .toList();
     }
 

@@ -32,13 +32,13 @@ import java.util.function.Function;
  */
 public record TopologyProbe(ServerConnections connections, Tasks tasks, Duration limit) {
 
-    /** With a limit that suits an operator's request. */
+    /** Uses a timeout that suits an operator's request. */
     public TopologyProbe(ServerConnections connections, Tasks tasks) {
         this(connections, tasks, Duration.ofSeconds(10));
     }
 
     /**
-     * Probes the given servers and returns the updated topology. Blocks for at most {@code limit}. An unreachable
+     * Probes the given servers and returns the updated topology. Blocks for at most {@code timeout}. An unreachable
      * server stays in the topology, with a failed last probe.
      */
     public Topology refresh(Topology known, Collection<InstanceKey> keys) {

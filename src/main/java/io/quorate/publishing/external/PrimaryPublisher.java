@@ -212,7 +212,7 @@ public final class PrimaryPublisher implements AutoCloseable {
         log.propose(new WriteKeyValues(List.of(Condition.absent(StoredPrimaries.SERIES_KEY)), entries, new TreeSet<>()))
                 .whenComplete((outcome, failure) -> {
                     if (failure != null) {
-                        LOG.warn("the key-value store has no name yet, nothing is published: {}", failure.getMessage());
+                        LOG.warn("failed to create the key-value store's series ID, so nothing is published yet: {}", failure.getMessage());
                     }
                 });
     }

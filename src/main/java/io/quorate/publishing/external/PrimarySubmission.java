@@ -181,8 +181,8 @@ final class PrimarySubmission {
             reportedConflicts.remove(cluster.alias());
         } else if (!primary.equals(reportedConflicts.put(cluster.alias(), primary))) {
             LOG.warn(
-                    "{} is writable and appears to be the primary of {}, but {} is published and not"
-                            + " known to be demoted; submit-masters-to-kv-stores/{} publishes the former",
+                    "{} is writable and appears to be the primary of {}, but the published primary {} is not"
+                            + " known to be demoted; call submit-masters-to-kv-stores/{} to replace it",
                     primary,
                     cluster.alias(),
                     published.get(),

@@ -53,7 +53,7 @@ final class PublicationRecorder implements Publisher.Listener {
     public void onWritten(String store, Publication publication, WriteOutcome writeOutcome, Duration took) {
         String entry = publication.base() + " = " + publication.primary();
         if (writeOutcome instanceof WriteOutcome.Superseded superseded) {
-            LOG.info("{} was not published in {}: {} is there already", entry, store, superseded.by());
+            LOG.info("{} was not published in {}: the store already holds {}", entry, store, superseded.by());
         } else if (writeOutcome instanceof WriteOutcome.Done) {
             LOG.info("published in {}: {} [{} ms]", store, entry, took.toMillis());
             recordStep(
@@ -66,9 +66,9 @@ final class PublicationRecorder implements Publisher.Listener {
     @Override
     public void onFailed(String store, Publication publication, String reason, boolean isFirst) {
         if (isFirst) {
-            LOG.warn("not published in {}, retrying: {}", store, reason);
+            LOG.warn("failed to publish the primary in {}, retrying: {}", store, reason);
         } else {
-            LOG.debug("not published in {}: {}", store, reason);
+            LOG.debug("failed to publish the primary in {}: {}", store, reason);
         }
         recordStep(publication, store + " failed", "not published in " + store + " yet: " + reason);
     }
@@ -86,7 +86,7 @@ final class PublicationRecorder implements Publisher.Listener {
         }
     }
 
-    /** The latest recent recovery that promoted the published primary; empty if there is none. */
+    /** The UID of the last recovery that promoted the published primary; empty if there was none recently. */
     private Optional<String> recovery(Publication publication) {
         String alias = publication.base().substring(prefix.length());
         Instant oldest = clock.instant().minus(MAX_RECOVERY_AGE);

@@ -135,7 +135,7 @@ final class Applier<S> extends AbstractBehavior<Applier.Command> {
 
     private void apply(Entry entry, List<Answer> answers) {
         if (entry.index() != index + 1) {
-            throw new IllegalStateException("it follows entry " + index);
+            throw new IllegalStateException("the log has a gap after entry " + index);
         }
         Bytes result = Bytes.EMPTY;
         if (entry.content() instanceof Entry.Command command) {
@@ -194,7 +194,7 @@ final class Applier<S> extends AbstractBehavior<Applier.Command> {
 
     private Behavior<Command> onExpect(Expect expect) {
         if (expect.index() <= index) {
-            expect.answer().completeExceptionally(new OutcomeUnclear("the entry was applied before it was waited for"));
+            expect.answer().completeExceptionally(new OutcomeUnclear("the result is unknown, because the entry was applied before the caller began to wait for it"));
         } else {
             proposalsByIndex.put(expect.index(), new Expected(expect.term(), expect.answer()));
         }

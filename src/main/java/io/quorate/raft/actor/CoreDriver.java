@@ -399,7 +399,7 @@ final class CoreDriver {
 
     private void beginSnapshot(NodeId to) {
         SnapshotMeta newest = state.snapshot()
-                .orElseThrow(() -> new IllegalStateException("a snapshot is to be sent, and there is none"));
+                .orElseThrow(() -> new IllegalStateException("cannot send a snapshot, because this node has none"));
         LOG.info("Node {} needs the snapshot of entry {}", to, newest.index());
         snapshots.begin(to, newest).ifPresent(children.loadSnapshot()::accept);
     }

@@ -55,7 +55,7 @@ final class Forwarding {
             driver.applier().tell(new Applier.ExpectRequest(request, propose.answer()));
         } else {
             propose.answer()
-                    .completeExceptionally(new NotProposed("the leader, " + leader.get() + ", does not answer"));
+                    .completeExceptionally(new NotProposed("the leader, " + leader.get() + ", is not responding"));
         }
         return Optional.empty();
     }
@@ -170,7 +170,7 @@ final class Forwarding {
     private void ask(NodeId leader, long number, Payload request) {
         if (!driver.router().send(leader, request, System.nanoTime())) {
             driver.requests()
-                    .complete(Payload.Answered.failed(number, "the leader, " + leader + ", does not answer", false));
+                    .complete(Payload.Answered.failed(number, "the leader, " + leader + ", is not responding", false));
         }
     }
 

@@ -56,7 +56,7 @@ sealed interface LogCommand {
         return switch (kind) {
             case NODE_LIST_APPLIED -> new NodeListApplied(in.getText());
             case AKKA_SEED_CHOSEN -> new AkkaSeedChosen(in.getText(), in.getInt());
-            default -> throw new IllegalArgumentException("a command of kind " + kind + ": upgrade this node");
+            default -> throw new IllegalArgumentException("unknown command kind " + kind + " in the Raft log: upgrade this node");
         };
     }
 }

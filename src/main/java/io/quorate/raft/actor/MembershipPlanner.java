@@ -149,8 +149,8 @@ final class MembershipPlanner {
                 .filter(v -> !v.hello().nodes().equals(configuredNodes))
                 .findFirst();
         if (other.isPresent()) {
-            return Optional.of("RaftNodes differ: here " + configuredNodes + ", at node "
-                    + other.get().node() + " " + other.get().hello().nodes());
+            return Optional.of("RaftNodes differs between nodes: this node has " + configuredNodes + ", but node "
+                    + other.get().node() + " has " + other.get().hello().nodes());
         }
         long agreeing = 1 + recentListedHellos(now).count();
         int majority = settings.nodes().size() / 2 + 1;

@@ -183,7 +183,7 @@ final class PeerRouter {
         if (isFromAnotherCluster(header)) {
             logOnce(
                     "group " + header.from(),
-                    "Node {} at {} belongs to Raft cluster {}, this node to {}: its messages are refused."
+                    "Node {} at {} belongs to Raft cluster {}, but this node belongs to {}: its messages are refused."
                             + " Delete the Raft data of the node that is in the wrong cluster",
                     header.from(),
                     header.address(),
@@ -197,7 +197,7 @@ final class PeerRouter {
             if (!isListed(header.from())) {
                 logOnce(
                         "stranger " + header.from(),
-                        "Node {} at {} is not known here: its messages are refused",
+                        "Node {} at {} is unknown to this node, so its messages are rejected",
                         header.from(),
                         header.address());
             }

@@ -47,7 +47,7 @@ record RaftMetadata(Optional<String> nodes, Optional<AkkaSeed> akkaSeed) {
     static RaftMetadata decode(Bytes bytes) {
         BinaryIn in = new BinaryIn(bytes.unsafeArray());
         if (in.getByte() != VERSION) {
-            throw new IllegalArgumentException("a newer version's state: upgrade this node");
+            throw new IllegalArgumentException("the Raft metadata was written by a newer version: upgrade this node");
         }
         return new RaftMetadata(
                 in.getOptional(BinaryIn::getText), in.getOptional(i -> new AkkaSeed(i.getText(), i.getInt())));

@@ -82,8 +82,8 @@ public final class RaftNode<S> {
             actor = Optional.of(ref);
             return Behaviors.receive(Void.class)
                     .onSignal(Terminated.class, terminated -> {
-                        published.markStopped("the log has stopped");
-                        deadlines.failAll("the log has stopped");
+                        published.markStopped("the Raft node has stopped");
+                        deadlines.failAll("the Raft node has stopped");
                         return Behaviors.stopped();
                     })
                     .build();
@@ -117,7 +117,7 @@ public final class RaftNode<S> {
     public CompletableFuture<Bytes> propose(Bytes command, Optional<RequestId> request) {
         if (command.size() > MAX_COMMAND_BYTES) {
             return CompletableFuture.failedFuture(new IllegalArgumentException(
-                    "a command of " + command.size() + " bytes; the log takes at most " + MAX_COMMAND_BYTES));
+                    "the command has " + command.size() + " bytes, but the limit is " + MAX_COMMAND_BYTES));
         }
         Bytes data = new LogCommand.ForStateMachine(command).encode();
         return ask(answer -> new RaftActor.Propose(request, data, answer));
@@ -227,14 +227,14 @@ public final class RaftNode<S> {
         CompletableFuture<T> answer = new CompletableFuture<>();
         Optional<ActorRef<RaftActor.Command>> ref = actor;
         if (ref.isEmpty() || published.isStopped()) {
-            answer.completeExceptionally(new NotProposed("the log of this node is not running"));
+            answer.completeExceptionally(new NotProposed("the Raft node is not running"));
             return answer;
         }
         deadlines.add(answer, System.nanoTime());
         ref.get().tell(commandFactory.apply(answer));
         if (published.isStopped()) {
             // The actor stopped concurrently and may have missed this request.
-            deadlines.failAll("the log has stopped");
+            deadlines.failAll("the Raft node has stopped");
         }
         return answer;
     }

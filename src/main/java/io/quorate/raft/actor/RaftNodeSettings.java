@@ -28,7 +28,8 @@ import java.util.function.Consumer;
  * @param logName distinguishes this log from others in the same journal
  * @param journalPlugin the configuration path of the Akka Persistence journal
  * @param snapshotPlugin the configuration path of the snapshot store
- * @param dataFolder the directory of the marker file; empty if the journal is not in this node's files
+ * @param dataFolder the directory of the file that detects a journal restored from a backup; empty if the journal is
+ *     not stored in this node's files
  * @param snapshotBytesPerSecond the rate limit for all outgoing snapshots together
  * @param tls the certificates for connections between nodes; if empty, connections are unencrypted
  * @param version Quorate's version, published as a label; empty if unknown
@@ -178,7 +179,7 @@ public record RaftNodeSettings(
     }
 
     /**
-     * A mutable copy of those settings that have a {@code with} method. The other settings are read from {@code from}.
+     * A mutable copy of the settings that have a {@code with} method. The rest are read from {@code original}.
      */
     private static final class Builder {
         private final RaftNodeSettings from;

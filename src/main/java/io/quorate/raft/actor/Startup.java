@@ -66,7 +66,7 @@ final class Startup<S> {
         this.snapshotWriter = SnapshotWriter.spawn(context, location);
         context.watchWith(logWriter, new RaftActor.ChildStopped("Raft log writer"));
         context.watchWith(applier, new RaftActor.ChildStopped("applier"));
-        context.watchWith(snapshotWriter, new RaftActor.ChildStopped("snapshots' keeper"));
+        context.watchWith(snapshotWriter, new RaftActor.ChildStopped("snapshot writer"));
     }
 
     static <S> Behavior<RaftActor.Command> create(
@@ -165,8 +165,8 @@ final class Startup<S> {
                         newest.reason(),
                         start.get()
                                 .snapshot()
-                                .map(meta -> "that of entry " + meta.index())
-                                .orElse("nothing"));
+                                .map(meta -> "the snapshot of entry " + meta.index())
+                                .orElse("an empty state"));
         logWriter.tell(new LogWriter.Rebase(start.get()));
         return rebasing(recovered, older);
     }
@@ -250,7 +250,7 @@ final class Startup<S> {
     }
 
     private Behavior<RaftActor.Command> onStop() {
-        published.markStopped("the log has stopped");
+        published.markStopped("the Raft node has stopped");
         return Behaviors.same();
     }
 }

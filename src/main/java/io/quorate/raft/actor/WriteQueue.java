@@ -11,7 +11,8 @@ import java.util.Optional;
 
 /**
  * Batches writes to the Raft log: writes that arrive while one batch is being written form the next batch. Also holds
- * back each vote or acknowledgement until the writes of its step are durable. Not thread-safe.
+ * back each vote or acknowledgement until the writes of its step are durable. A token is the increasing number
+ * that identifies the writes of one step of the Raft core. Not thread-safe.
  */
 final class WriteQueue {
 
@@ -52,7 +53,7 @@ final class WriteQueue {
                 waiting.add(new Step(output.token(), output.writes()));
             }
         } else if (!output.writes().isEmpty()) {
-            throw new IllegalStateException("writes under token " + output.token() + ", which is on disk already");
+            throw new IllegalStateException("cannot add writes to batch " + output.token() + ": it is already on disk");
         }
         for (Output.Outbound message : output.sendAfter()) {
             held.add(new Held(output.token(), message));
@@ -107,7 +108,7 @@ final class WriteQueue {
         return released();
     }
 
-    /** Removes and returns the held messages whose writes are durable. */
+    /** Removes and returns the deferred messages whose writes are durable. */
     List<Output.Outbound> released() {
         List<Output.Outbound> sendable = new ArrayList<>();
         while (!held.isEmpty() && held.element().token() <= persisted) {

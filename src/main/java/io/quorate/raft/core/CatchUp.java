@@ -16,7 +16,7 @@ record CatchUp(long target, long since, boolean complete, boolean wasFast) {
         return new CatchUp(target, now, false, false);
     }
 
-    /** Records that the learner's log matches up to {@code match}, while the leader's log ends at {@code last}. */
+    /** Records that the learner's log matches the leader's up to {@code matchIndex}. */
     CatchUp onMatch(long match, long last, long now, long electionTimeout) {
         if (match < target) {
             return this;

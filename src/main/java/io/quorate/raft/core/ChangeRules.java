@@ -77,7 +77,7 @@ final class ChangeRules {
             return new Refusal(member.id() + " has not responded within an election timeout");
         }
         if (!progress.catchUp.isCaughtUp(step.now, step.raftTimeouts.election())) {
-            return new Refusal(member.id() + " lags: it has " + progress.match + " of "
+            return new Refusal(member.id() + " has not caught up: it has " + progress.match + " of "
                     + step.state.log().lastIndex() + " entries");
         }
         return requireActiveMajority(step, current.with(member.with(Suffrage.VOTER)));
@@ -119,7 +119,7 @@ final class ChangeRules {
         }
         boolean isNewLeader = step.now - step.leaderState().electedAt < step.raftTimeouts.election();
         return new Refusal(
-                "afterwards only "
+                "after the change, only "
                         + next.voters().stream()
                                 .filter(m -> isActive(step, m))
                                 .map(Member::id)

@@ -21,7 +21,8 @@ final class Compaction {
         MutableState state = step.state;
         if (index > state.dispatchedIndex) {
             throw Invariants.violation(
-                    state, "entry " + index + " was applied, " + state.dispatchedIndex + " was handed out");
+                    state, "entry " + index + " was applied, but the state machine was given entries only up to "
+                    + state.dispatchedIndex);
         }
         state.appliedIndex = Math.max(state.appliedIndex, index);
         long snapshotIndex = state.stored.snapshotIndex();
@@ -39,7 +40,7 @@ final class Compaction {
         }
         if (snapshot.index() > step.state.dispatchedIndex) {
             throw Invariants.violation(
-                    step.state, "a snapshot of entry " + snapshot.index() + ", which was not to be applied yet");
+                    step.state, "a snapshot includes entry " + snapshot.index() + ", which the state machine has not been given");
         }
         step.state.appliedIndex = Math.max(step.state.appliedIndex, snapshot.index());
         long first = Math.max(step.state.log().firstIndex(), firstToKeep(step, snapshot.index()));

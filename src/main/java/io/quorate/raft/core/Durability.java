@@ -50,12 +50,12 @@ final class Durability {
         termToken = token;
     }
 
-    /** Records that the log will be durable up to {@code upTo} once this token is acknowledged. */
+    /** Records that the log will be durable up to {@code lastIndex} once this token is acknowledged. */
     void logWritten(long token, long upTo) {
         inFlight.addLast(new Written(token, upTo));
     }
 
-    /** Discards the durable and pending positions beyond {@code last}. */
+    /** Discards the durable and pending positions beyond {@code lastRetainedIndex}. */
     void truncateAfter(long last) {
         index = Math.min(index, last);
         if (inFlight.stream().anyMatch(written -> written.upTo > last)) {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** The follower's side of log replication: figure 2, "AppendEntries RPC, receiver implementation". */
+/** The follower's side of log replication: the AppendEntries receiver in figure 2 of the Raft paper. */
 final class FollowerReplication {
 
     /**
@@ -32,7 +32,7 @@ final class FollowerReplication {
         AppendRequest known = withoutCompacted(state.log(), request);
         if (!state.log().matches(known.prevIndex(), known.prevTerm())) {
             if (known.prevIndex() <= state.commitIndex) {
-                throw Invariants.violation(state, from + " has another entry at " + known.prevIndex());
+                throw Invariants.violation(state, "the log of " + from + " conflicts with committed entry " + known.prevIndex());
             }
             Rollbacks.onAppend(step, request);
             reject(step, from, known);
@@ -50,10 +50,10 @@ final class FollowerReplication {
         MutableState state = step.state;
         if (term == state.term()
                 && state.leader.filter(leader -> !leader.equals(from)).isPresent()) {
-            throw Invariants.violation(state, from + " leads the same term as " + state.leader.get());
+            throw Invariants.violation(state, from + " claims to be the leader in the same term as " + state.leader.get());
         }
         if (term > state.term() || state.role != Role.FOLLOWER || !state.leader.equals(Optional.of(from))) {
-            Roles.becomeFollower(step, term, Optional.of(from), from + " leads term " + term);
+            Roles.becomeFollower(step, term, Optional.of(from), from + " is the leader in term " + term);
         }
         state.heardRound = state.heardRound.max(term, round);
         state.leaderHeardAt = OptionalLong.of(step.now);

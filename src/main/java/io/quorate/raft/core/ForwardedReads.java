@@ -20,7 +20,7 @@ final class ForwardedReads {
         if (state.leader.isEmpty()) {
             refuse(step, context, "no leader is known");
         } else if (state.forwardedReads.size() >= step.settings.maxPendingProposals()) {
-            refuse(step, context, state.forwardedReads.size() + " reads are waiting already");
+            refuse(step, context, state.forwardedReads.size() + " reads are already waiting");
         } else {
             state.forwardedReads.put(
                     context, new ForwardedRead(step.now, step.now + TIMEOUT_FACTOR * step.raftTimeouts.election()));

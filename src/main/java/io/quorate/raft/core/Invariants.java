@@ -12,7 +12,7 @@ final class Invariants {
     private Invariants() {}
 
     static void check(MutableState before, MutableState after) {
-        require(after, after.term() >= before.term(), () -> "the term fell from " + before.term());
+        require(after, after.term() >= before.term(), () -> "the term decreased from " + before.term());
         require(
                 after,
                 after.term() > before.term()
@@ -22,7 +22,7 @@ final class Invariants {
         require(
                 after,
                 after.commitIndex >= before.commitIndex,
-                () -> "the commit index fell from " + before.commitIndex);
+                () -> "the commit index decreased from " + before.commitIndex);
         checkIndexOrder(after);
         checkCommittedUnchanged(before, after);
         checkLeaderAppendOnly(before, after);
@@ -30,24 +30,24 @@ final class Invariants {
 
     /** Creates an exception that includes the node's role, term and log position. */
     static IllegalStateException violation(MutableState state, String description) {
-        return new IllegalStateException("Raft's invariants are broken on a " + state.role + " of term " + state.term()
-                + ", log to " + state.log().lastIndex() + ", committed to " + state.commitIndex + ": " + description);
+        return new IllegalStateException("Raft invariant violated on a " + state.role + " of term " + state.term()
+                + " (last log index " + state.log().lastIndex() + ", commit index " + state.commitIndex + "): " + description);
     }
 
     private static void checkIndexOrder(MutableState after) {
         Log log = after.log();
-        require(after, after.commitIndex <= log.lastIndex(), () -> "more is committed than the log has");
-        require(after, after.appliedIndex <= after.dispatchedIndex, () -> "more was applied than handed out");
-        require(after, after.dispatchedIndex <= after.commitIndex, () -> "more was handed out than is committed");
+        require(after, after.commitIndex <= log.lastIndex(), () -> "the commit index exceeds the last log index");
+        require(after, after.appliedIndex <= after.dispatchedIndex, () -> "the applied index exceeds the last index sent to the state machine");
+        require(after, after.dispatchedIndex <= after.commitIndex, () -> "uncommitted entries were sent to the state machine");
         require(
                 after,
                 after.stored.snapshotIndex() <= after.commitIndex,
-                () -> "the snapshot has more than is committed");
-        require(after, after.durability.index() <= log.lastIndex(), () -> "more is durable than the log has");
+                () -> "the snapshot index exceeds the commit index");
+        require(after, after.durability.index() <= log.lastIndex(), () -> "the durable index exceeds the last log index");
         require(
                 after,
                 log.baseIndex() <= after.appliedIndex || log.baseIndex() == after.stored.snapshotIndex(),
-                () -> "entries that must be applied are gone");
+                () -> "entries were discarded before they were applied");
     }
 
     /** The local part of Leader Completeness (figure 3): a committed entry never changes its term. */
@@ -55,7 +55,7 @@ final class Invariants {
         long index = before.commitIndex;
         long term = before.log().termAt(index).orElse(0);
         boolean same = index < after.log().baseIndex() || after.log().matches(index, term);
-        require(after, same, () -> "committed entry " + index + " of term " + term + " is another one now");
+        require(after, same, () -> "committed entry " + index + " of term " + term + " was overwritten");
     }
 
     /** A leader never overwrites or deletes entries of its own log (figure 3, leader append-only). */
@@ -68,7 +68,7 @@ final class Invariants {
             Log log = before.log();
             boolean kept =
                     log.lastIndex() < after.log().baseIndex() || after.log().matches(log.lastIndex(), log.lastTerm());
-            require(after, kept, () -> "the leader's last entry " + log.lastIndex() + " is another one now");
+            require(after, kept, () -> "the leader's last entry " + log.lastIndex() + " was overwritten");
         }
     }
 

@@ -73,12 +73,11 @@ final class MutableState {
     /** A leadership transfer that this node started. It is kept after leadership ends, until its outcome is known. */
     Optional<Transfer> transfer = Optional.empty();
     /**
-     * The pending read-index requests that this node sent to the leader, by the caller's request number
-     * ({@code context}).
+     * The pending read-index requests that this node sent to the leader, by the caller's read ID.
      */
     final NavigableMap<Long, ForwardedRead> forwardedReads;
     /**
-     * A random offset that is added to the request number of each read-index request that this node sends. It keeps a
+     * A random offset that is added to the ID of each read-index request that this node sends. It keeps a
      * response to a request from before a restart from matching a current request.
      */
     long readContextOffset;

@@ -84,8 +84,8 @@ public record Output(
         record Done(long number) implements ChangeAnswer {}
 
         /**
-         * The change was not made. If {@code unknown} is set, leadership was lost first and the change may still
-         * commit.
+         * The change did not complete. If {@code isOutcomeUnknown} is set, leadership was lost first and the change may
+         * still commit.
          */
         record Failed(long number, String reason, boolean unknown) implements ChangeAnswer {}
 

@@ -53,10 +53,10 @@ final class Proposals {
         }
         int count = pending(step.state) + batched;
         if (count >= step.settings.maxPendingProposals()) {
-            return Optional.of(count + " commands are waiting already");
+            return Optional.of(count + " commands are already waiting");
         }
         if (bytes >= step.settings.maxPendingBytes()) {
-            return Optional.of(bytes + " bytes of commands are waiting already");
+            return Optional.of(bytes + " bytes of commands are already waiting");
         }
         return Optional.empty();
     }

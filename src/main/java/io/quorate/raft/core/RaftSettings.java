@@ -5,11 +5,11 @@ import java.time.Duration;
 /**
  * Raft's timeouts and limits. They should be the same on all nodes, but may differ for a while.
  *
- * @param electionTimeout a follower starts an election after one to two times this long without a leader, and rejects
- *     candidates for this long after hearing from a leader; at least ten times the slowest round trip
+ * @param electionTimeout a follower starts an election after one to two election timeouts without a leader, and rejects
+ *     candidates for one timeout after hearing from a leader. Use at least ten times the slowest round trip
  * @param heartbeat the interval between the leader's heartbeats
- * @param lease how long after sending a heartbeat that a majority acknowledged the leader is certain to be the only
- *     leader; must be below {@code electionTimeout} by more than the clock drift in that time
+ * @param lease how long the leader is certain to be the only leader, counted from sending a heartbeat that a majority
+ *     acknowledged; must be below {@code electionTimeout} by more than the clock drift in that time
  * @param leaseReads whether linearizable reads rely on the lease instead of a heartbeat round
  * @param maxAppendBytes the most bytes of entries in one message; a single larger entry is still sent
  * @param maxAppendEntries the most entries in one message
@@ -39,9 +39,9 @@ public record RaftSettings(
 
     public RaftSettings {
         if (heartbeat.multipliedBy(3).compareTo(lease) > 0 || lease.compareTo(electionTimeout) >= 0) {
-            throw new IllegalArgumentException("heartbeat " + heartbeat + ", lease " + lease
-                    + ", election timeout " + electionTimeout
-                    + ": each must be well below the next (a third of it for the heartbeat)");
+            throw new IllegalArgumentException("the heartbeat interval (" + heartbeat
+            + ") must be at most a third of the lease (" + lease
+            + "), and the lease must be shorter than the election timeout (" + electionTimeout + ")");
         }
     }
 

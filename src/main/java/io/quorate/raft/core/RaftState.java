@@ -212,7 +212,7 @@ public final class RaftState {
     @Override
     public String toString() {
         return self + ": " + state.role + " of term " + term() + ", leader "
-                + state.leader.map(NodeId::text).orElse("unknown") + ", " + log() + ", committed to " + commitIndex();
+                + state.leader.map(NodeId::text).orElse("unknown") + ", " + log() + ", commit index " + commitIndex();
     }
 
     private PeerStatus status(NodeId id, Progress progress) {

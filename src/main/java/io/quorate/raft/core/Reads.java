@@ -73,7 +73,7 @@ final class Reads {
         if (hasLease(step)) {
             grant(step, read, step.state.commitIndex);
         } else if (reads.size() >= step.settings.maxPendingProposals()) {
-            refuse(step, read, reads.size() + " reads are waiting already");
+            refuse(step, read, reads.size() + " reads are already waiting");
         } else if (from.isEmpty()
                 || reads.stream()
                         .noneMatch(r -> r.context() == context && r.from().equals(from))) {

@@ -115,7 +115,7 @@ final class Replication {
     static void onAccepted(Step step, NodeId id, Progress progress, long index) {
         long last = step.state.log().lastIndex();
         if (index > last) {
-            throw Invariants.violation(step.state, id + " acknowledges entry " + index + ", the log ends at " + last);
+            throw Invariants.violation(step.state, id + " acknowledged entry " + index + ", but the log ends at " + last);
         }
         if (index > progress.match) {
             progress.matchRound = step.leaderState().rounds.current();
@@ -156,10 +156,10 @@ final class Replication {
     }
 
     /**
-     * Moves {@code next} back after a rejection. The follower reports the last index that may match, and its own term
-     * at that index. The leader searches backwards from that index for an entry whose term is not higher, and resumes
-     * after that entry (end of §5.3). A rejection may be stale, so {@code next} never increases and never drops to
-     * {@code match} or below.
+     * Moves {@code nextIndex} back after a rejection. The follower reports the last index that may match, and its own
+     * term at that index. The leader searches backwards from that index for an entry whose term is not higher, and
+     * resumes after that entry (end of §5.3). A rejection may be stale, so {@code nextIndex} never increases and never
+     * drops to {@code matchIndex} or below.
      */
     private static void onRejected(Step step, Progress progress, AppendResponse response) {
         boolean isStale = response.index() < progress.match || progress.mode == Progress.Mode.SNAPSHOT;

@@ -105,7 +105,7 @@ final class Rollbacks {
     }
 
     /**
-     * Whether this node may vote for a candidate whose log ends at {@code last}; the candidate may be this node itself.
+     * Whether this node may vote for a candidate whose log ends at the given position, including itself.
      * A candidate that lacks a committed entry can win only with the vote of a node that has lost that entry, so
      * refusing this candidate delays no valid election.
      */

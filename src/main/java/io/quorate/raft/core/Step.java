@@ -95,7 +95,7 @@ final class Step {
 
     /** Throws if this node is not the leader. */
     LeaderState leaderState() {
-        return state.leaderState.orElseThrow(() -> Invariants.violation(state, "not the leader"));
+        return state.leaderState.orElseThrow(() -> Invariants.violation(state, "this node is not the leader"));
     }
 
     /**

@@ -71,7 +71,7 @@ final class TransferTargets {
     private static Progress progress(Step step, Member member) {
         Progress progress = step.leaderState().peers.get(member.id());
         if (progress == null) {
-            throw Invariants.violation(step.state, "no progress is kept of " + member.id());
+            throw Invariants.violation(step.state, "the leader has no replication progress for " + member.id());
         }
         return progress;
     }

@@ -35,9 +35,9 @@ public record FenceEvidence(ServerStatus status, Function<InstanceKey, Optional<
     /**
      * Whether an operator has made the server the primary again, by pointing its successor at it.
      *
-     * @param isPromotionApplied whether a failover resets replication on the successor. If it does not, and between
-     *     co-primaries, the successor keeps its old channel to this server, so that channel alone does not show an
-     *     operator's action
+     * @param isPromotionApplied whether a failover resets replication on the successor. Without that reset, or if the
+     *     servers are co-primaries, the successor keeps its old channel to this server. That channel alone then does
+     *     not prove that an operator has acted
      */
     public boolean isPrimaryAgain(boolean isPromotionApplied) {
         if (status.primary().equals(status.key())) {
@@ -68,7 +68,7 @@ public record FenceEvidence(ServerStatus status, Function<InstanceKey, Optional<
                 && !own.isEmpty()
                 && !ofCluster.isEmpty()
                 && Collections.disjoint(own, ofCluster)
-                // The cluster's history must have more than one origin. If the old primary never wrote a replicated
+                // The cluster's history must have more than one source UUID. If the old primary never wrote a replicated
                 // transaction, it shares no GTID with its successor even though it is the same server.
                 && ofCluster.size() > 1;
     }

@@ -52,8 +52,8 @@ public final class FenceRules {
     private Optional<ServerRepair> review() {
         Optional<Instance> server = facts.reachable(status.key());
         if (server.isEmpty()) {
-            // A fence migrated from the first release was limited to AwaitFailedPrimaryHours. If that time has not
-            // passed yet, turn it into a permanent fence.
+            // A fence migrated from Quorate's first release was limited to AwaitFailedPrimaryHours. If that time has
+            // not passed yet, turn it into a permanent fence.
             return status.has(Mark.MIGRATED) && status.isFenced() && isAwaitedByFirstRelease()
                     ? change(Event.FENCE, "")
                     : releaseIfRebuilt();
@@ -95,7 +95,7 @@ public final class FenceRules {
                             status, server.channel().orElseThrow().source()));
         }
         if (status.state() == State.FENCE_PENDING || (status.state() == State.UNVERIFIED && isStandalone(server))) {
-            return change(Event.FENCED, " came back and is read-only; it stays fenced until rejoin or release-fence");
+            return change(Event.FENCED, " came back and is read-only; it stays fenced until you run rejoin or release-fence");
         }
         return releaseIfRebuilt();
     }

@@ -43,8 +43,8 @@ public final class IsolationRules {
     }
 
     /**
-     * Whether a failover may have replaced the primary or may be about to. An open status also covers a failover that
-     * was abandoned and whose candidate has not been checked yet.
+     * Whether a failover may have replaced the primary or may be about to. This includes a failover that was
+     * abandoned and whose candidate has not been checked yet, because the primary's status is then still open.
      */
     public static boolean mayBeReplaced(ReplicatedState state, InstanceKey primary, Topology cluster) {
         return state.recoveries()

@@ -62,8 +62,8 @@ final class SemiSyncReplicaRule {
     }
 
     /**
-     * Whether the server is no co-primary and has no semi-sync replica of its own. Such a replica counts even while it
-     * is disconnected.
+     * Whether the server is not a co-primary and has no semi-sync replica of its own. A semi-sync replica counts even
+     * while it is disconnected.
      */
     private static boolean hasNoUseForSemiSync(InstanceKey key, Topology topology) {
         return !topology.isAncestor(key, key)

@@ -22,8 +22,8 @@ import java.util.Optional;
  * @param observations the latest observation of each server
  * @param awaitFailedPrimary {@code AwaitFailedPrimaryHours}; with zero, no rule sets a fenced server read-only or
  *     rejoins a server
- * @param readOnlyStart the start time of mysqld according to the last probe that showed the server read-only while a
- *     recovery had left it behind; shows whether the server has restarted since
+ * @param readOnlyStart for a former primary or lost replica, the start time of mysqld at the last probe
+ *     that showed the server read-only; used to detect a restart since that probe
  * @param tagsSince when this leader first saw each of the {@link RepairRules#TAGS} on the server
  */
 public record ServerFacts(

@@ -12,8 +12,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * What a rule wants done to one server. The facts from which the rule decided may be outdated, so the code that carries
- * out the repair checks them again.
+ * A repair that a rule requests for one server. The facts on which the rule based its decision may be outdated, so the
+ * code that carries out the repair checks them again.
  */
 public sealed interface ServerRepair {
 
@@ -49,7 +49,7 @@ public sealed interface ServerRepair {
 
     record RestoreNetTimeout(InstanceKey replica) implements ServerRepair {}
 
-    /** Makes a primary writable again that an isolated node fenced and that no failover replaced. */
+    /** Makes a primary writable again after an isolated Quorate node fenced it, unless a failover replaced it. */
     record EndIsolationFence(InstanceKey primary, IsolationFence fence, Topology cluster) implements ServerRepair {}
 
     /** Makes one attempt to repoint a replica that its recovery left pending. */

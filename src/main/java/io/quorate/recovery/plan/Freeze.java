@@ -12,7 +12,7 @@ import java.util.function.Function;
 /**
  * The steps that stop the replicas' I/O threads, so that their positions are final, and then read those positions.
  *
- * @param plan runs first; its results make a {@link Measurement}
+ * @param plan runs first; its results form a {@link Measurement}
  * @param blockingPlan as {@code plan}, but waits for each I/O thread to stop, which takes a minute if the thread is
  *     connecting to a hung host
  * @param undo restarts the replicas if no server is promoted

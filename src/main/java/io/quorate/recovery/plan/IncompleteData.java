@@ -38,8 +38,8 @@ public final class IncompleteData {
     }
 
     /**
-     * Whether the source is an intermediate source that itself lacks transactions for good. A gap is then not held
-     * against its replicas, which may only have inherited it.
+     * Whether the source is an intermediate source that permanently lacks transactions. A gap then does not
+     * count against its replicas, which may only have inherited it.
      */
     public static boolean sharesGaps(Member source, Topology topology) {
         return isIntermediate(source)
@@ -70,7 +70,7 @@ public final class IncompleteData {
 
     private static String describeTag(String value) {
         String cause = value.equals(FILTERED)
-                ? "it was filtered earlier"
+                ? "it had a replication or binlog filter earlier"
                 : "it is marked as " + (value.isEmpty() ? "incomplete" : "'" + value + "'");
         return cause + "; restore its data, then remove its tag " + TAG;
     }

@@ -12,7 +12,7 @@ import java.util.TreeSet;
 /**
  * The result of stopping the replicas' I/O threads and reading their positions.
  *
- * @param positions of the replicas that could be read
+ * @param positions the positions of the replicas that could be read
  * @param failures why each other replica could not be read
  * @param ruledOut candidates whose promotion failed, with the reason; they may still be repointed
  * @param connecting replicas that were read although their I/O thread could not be stopped, usually because it is

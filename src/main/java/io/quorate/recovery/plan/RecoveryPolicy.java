@@ -338,8 +338,8 @@ public record RecoveryPolicy(
      * @param downtime {@code MasterFailoverLostInstancesDowntimeMinutes}: for the failed primary and lost replicas;
      *     zero for none
      * @param owner the owner of that downtime
-     * @param repointTimeout how long a replica may take to stop, and then again to be seen replicating from the new
-     *     primary ({@code InstanceBulkOperationsWaitTimeoutSeconds})
+     * @param repointTimeout how long a replica may take to stop, and separately how long it may take to start
+     *     replicating from the new primary ({@code InstanceBulkOperationsWaitTimeoutSeconds})
      * @param postponeAbove replicas with more lag or configured delay are repointed last
      *     ({@code PostponeReplicaRecoveryOnLagMinutes}); empty to postpone none
      * @param onReturn what happens automatically when a lost server returns ({@code AutomaticRejoin})
@@ -371,7 +371,7 @@ public record RecoveryPolicy(
 
         /**
          * Whether the replica is repointed after all others, because its lag or configured delay exceeds
-         * {@code postponeAbove}. If the lag is unknown, only the delay is compared.
+         * {@code postponeLagThreshold}. If the lag is unknown, only the delay is compared.
          */
         public boolean isPostponed(Member replica) {
             Duration delay = replica.instance().map(Instance::configuredDelay).orElse(Duration.ZERO);

@@ -58,7 +58,7 @@ public final class FenceAttempt {
         if (!isReadOnly && !services.tasks().instant().isAfter(deadline)) {
             return false;
         }
-        timeline.accept((isReadOnly ? "read-only, but not fully fenced: " : "not set read-only: ")
+        timeline.accept((isReadOnly ? "the server is read-only, but not fully fenced: " : "failed to set the server read-only: ")
                 + report.failures().get(0).describeState());
         return true;
     }

@@ -13,9 +13,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
 /**
- * Makes a failover's first attempt to fence a server, and hands a failed attempt to the reconciler. Both take turns here,
- * so that their statements normally do not interleave. An overlap is safe: each attempt only restricts the server, and spares
- * the sessions of Quorate's account. One for each node; thread-safe.
+ * Makes a failover's first attempt to fence a server, and hands a failed attempt to the reconciler. Both take a
+ * per-server lock here, so that their statements normally do not interleave. An overlap is safe: each attempt only
+ * restricts the server, and never kills sessions of Quorate's account. Each node has one instance. Thread-safe.
  */
 public final class FenceAttempts {
 
@@ -26,7 +26,7 @@ public final class FenceAttempts {
      */
     private static final Duration TURN_LIMIT = Duration.ofMillis(500);
 
-    /** The exclusive right to fence a server. Closing the turn lets the next task proceed. */
+    /** The exclusive right to fence a server. Closing the lock lets the next task proceed. */
     public interface Turn extends AutoCloseable {
         @Override
         void close();

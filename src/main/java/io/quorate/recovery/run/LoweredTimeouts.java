@@ -33,7 +33,8 @@ public record LoweredTimeouts(ReplicatedLog log, Tasks tasks) implements StepSta
 
     /**
      * Stores the server's timeout for the duration of the call. The call is also made if the tag could not be committed
-     * in time, because its result matters more than the timeout. After a failed call the tag stays for the reconciler.
+     * in time, because the call's result matters more than restoring the timeout. After a failed call the tag stays, so
+     * that the reconciler restores the timeout.
      */
     public <T> T during(ServerGateway server, LoweringCall<T> call) throws ServerException {
         long original = server.netTimeout();

@@ -35,7 +35,7 @@ public final class Progress {
         return lost;
     }
 
-    /** Notes the transactions that only the failed primary had. */
+    /** Records the transactions that only the failed primary had. */
     public void setLoss(Optional<RecoveryRecord.Loss> known) {
         loss = known;
     }

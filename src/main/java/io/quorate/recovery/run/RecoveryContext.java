@@ -147,7 +147,7 @@ public final class RecoveryContext implements AutoCloseable {
     /**
      * Probes a server that may be down or hung. Uses a new connection, so that no other step waits behind the probe.
      *
-     * @return empty, with the reason in the timeline, if the server does not answer within the limit
+     * @return empty, with the reason in the timeline, if the server does not answer within the timeout
      */
     public Optional<Instance> probe(InstanceKey key, Duration limit) {
         try (ServerGateway server = gateways.withTimeout(key, limit)) {

@@ -43,7 +43,7 @@ public sealed interface RecoveryOutcome {
         }
     }
 
-    /** The plan that a dry run of a takeover command has found. Nothing was changed. */
+    /** The plan produced by a dry run of a takeover command. Nothing was changed. */
     record Previewed(Preview preview) implements RecoveryOutcome {
 
         @Override

@@ -164,7 +164,7 @@ public final class ReplicaMoves {
                         "repointing " + key + " is retried in the background: " + reason)
                 .exceptionally(error -> {
                     context.record(
-                            "failed to store the retry of " + key + "; relocate it by hand: " + error.getMessage());
+                            "failed to schedule a retry for " + key + "; relocate it manually: " + error.getMessage());
                     return Outcome.done();
                 })
                 .toCompletableFuture()));

@@ -56,7 +56,7 @@ public final class StepJournal {
         write();
     }
 
-    /** Completes, never exceptionally, when all that was recorded so far has been written or lost. */
+    /** Completes, never exceptionally, when all messages recorded so far have been written or lost. */
     public synchronized CompletionStage<Void> flushed() {
         return flushed;
     }

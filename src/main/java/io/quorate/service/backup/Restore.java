@@ -28,7 +28,7 @@ import java.util.function.Function;
 /**
  * Restores a backup by proposing changes to the replicated log of a running node. Downtimes, fences and the global
  * recovery switch are written before the servers, so no server is monitored without them. An interrupted restore is
- * therefore safe, and repeating it completes it. Blocks.
+ * therefore safe, and running it again applies the remaining changes. The methods block.
  *
  * @param probe probes a server without discovering it; empty if the server is unreachable
  * @param primaryPrefix {@code KVClusterMasterPrefix}
@@ -162,7 +162,7 @@ public record Restore(
     private static Rejected incomplete(ProblemCode code, String reason) {
         return new Rejected(
                 code,
-                "the restore is incomplete: " + reason + ". Repeating it is safe, and completes it",
-                "Remove the cause and restore again.");
+                "the restore is incomplete: " + reason + ". Running the restore again is safe and applies the remaining changes",
+                "Fix the cause and run the restore again.");
     }
 }

@@ -69,7 +69,7 @@ final class RestorePlan {
     }
 
     /**
-     * Returns the entries to write, and counts them for the report: those that {@code present} lacks and, in replace
+     * Returns the entries to write, and counts them for the report: those that the current state lacks and, in replace
      * mode, those whose value differs.
      */
     <K, V> List<Map.Entry<K, V>> toWrite(String kind, Map<K, V> wanted, Map<K, V> present) {

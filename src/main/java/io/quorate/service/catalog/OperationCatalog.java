@@ -95,7 +95,7 @@ public final class OperationCatalog {
                     .v1("relocate relocate-below", "Instance %s relocated below %s"),
             kind(
                             "rejoin server below",
-                            "Makes a returned former primary replicate from its successor",
+                            "Makes a former primary that is back online replicate from its successor",
                             a -> new Rejoin(a.key(), a.target(), a.get(CLONED)),
                             CLONED)
                     .v1("rejoin", "Instance %s rejoined below %s")
@@ -331,6 +331,6 @@ public final class OperationCatalog {
                 .orElseThrow(() -> new Rejected(
                         ProblemCode.INVALID_BODY,
                         "there is no operation '" + name + "'",
-                        "GET /api/v2/operations lists them."));
+                        "GET /api/v2/operations lists the available operations."));
     }
 }

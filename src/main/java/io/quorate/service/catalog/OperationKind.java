@@ -106,15 +106,15 @@ public record OperationKind(
                 .sorted()
                 .toList();
         if (!unknown.isEmpty()) {
-            throw Rejected.field("options", "has " + unknown + "; " + name + " takes " + known);
+            throw Rejected.field("options", "has unknown entries " + unknown + "; " + name + " accepts " + known);
         }
         if (needsTarget() && target.isEmpty()) {
-            throw Rejected.field("target", "is missing; " + name + " needs one: " + roles.get(1));
+            throw Rejected.field("target", "is missing; " + name + " needs a server for the role '" + roles.get(1) + "'");
         }
         try {
             return factory.apply(new Arguments(instance, target, given));
         } catch (IllegalArgumentException e) {
-            throw Rejected.field("options", "is refused by " + name + ": " + Failures.messageOf(e));
+            throw Rejected.field("options", "is invalid for " + name + ": " + Failures.messageOf(e));
         }
     }
 }

@@ -51,7 +51,7 @@ public record ImportPlan(List<List<Change>> batches, ImportReport report) {
             if (replace) {
                 draft.add(new RecoveryChange.SetRecoveriesDisabled(false));
             } else {
-                draft.warn("Recoveries are enabled in the source but stay disabled here; --replace enables them");
+                draft.warn("Recoveries are enabled in the imported state but stay disabled here; --replace enables them");
             }
         }
         return draft.finish();

@@ -65,7 +65,7 @@ record MetadataImport(ImportDraft draft, boolean replace, Values settings, Insta
             draft.add(change);
             draft.count(kind, Result.IMPORTED);
         } else {
-            draft.skip(kind, "Kept the stored " + subject + ", which differs from the source; --replace overwrites it");
+            draft.skip(kind, "Kept the stored " + subject + ", which differs from the imported entry; --replace overwrites it");
         }
     }
 

@@ -79,7 +79,7 @@ public final class IdempotentRequests {
         }
         return registration instanceof IdConflict idConflict
                 ? idReused(request, idConflict.entry().what())
-                : refused("the same request was just withdrawn; retry");
+                : refused("an earlier request with the same id was just withdrawn; repeat the request");
     }
 
     private RecoveryOutcome recorded(Request request, Entry entry) {

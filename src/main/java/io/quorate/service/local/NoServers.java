@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
 /** The ports of a key-value node, which refuses all requests about servers. */
 public final class NoServers implements DiscoveryCommands, RecoveryCommands, HostNames {
 
-    private static final String REASON = "this node keeps keys only and watches no servers (quorate kv)";
+    private static final String REASON = "this node runs as 'quorate kv' and monitors no servers";
 
     private static <T> CompletionStage<T> refused() {
         return CompletableFuture.failedFuture(new IllegalStateException(REASON));

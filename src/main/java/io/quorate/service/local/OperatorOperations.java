@@ -19,7 +19,7 @@ public record OperatorOperations(Operations operations, Supplier<OperationPolicy
         implements OperationCommands {
 
     /**
-     * How long the caller waits for the report. An operation on many lagging replicas can take long, and keeps running
+     * How long the caller waits for the report. An operation on many lagging replicas can be slow, and keeps running
      * after this timeout.
      */
     private static final Duration REPLY_TIMEOUT = Duration.ofMinutes(30);

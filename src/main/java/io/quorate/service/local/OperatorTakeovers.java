@@ -24,8 +24,8 @@ import java.util.function.Supplier;
 public final class OperatorTakeovers implements TakeoverCommands {
 
     /**
-     * How long the caller waits for the result. A takeover may wait long for hooks, and keeps running after this
-     * timeout.
+     * How long the caller waits for the result. A takeover may wait a long time for hooks, and keeps running after
+     * this timeout.
      */
     private static final Duration REPLY_TIMEOUT = Duration.ofMinutes(30);
 

@@ -85,6 +85,6 @@ final class NoServerQueries implements ServerQueries {
 
     private static <T> CompletionStage<Checked<T>> none() {
         return CompletableFuture.completedFuture(
-                Checked.refused(RefusalCode.UNKNOWN_SERVER, "this node watches no servers (quorate kv)"));
+                Checked.refused(RefusalCode.UNKNOWN_SERVER, "this node runs as 'quorate kv' and monitors no servers"));
     }
 }

@@ -20,7 +20,7 @@ public interface OperationCommands {
         public CompletionStage<OperationReport> run(OperationRequest request) {
             return CompletableFuture.completedFuture(new OperationReport.Refused(
                     request.operation(),
-                    Refusal.of(RefusalCode.UNKNOWN_SERVER, "this node watches no servers (quorate kv)")));
+                    Refusal.of(RefusalCode.UNKNOWN_SERVER, "this node runs as 'quorate kv' and monitors no servers")));
         }
 
         @Override

@@ -28,7 +28,7 @@ public interface TakeoverCommands {
 
         private CompletionStage<TakeoverOutcome> refused() {
             return CompletableFuture.completedFuture(new Refused(
-                    List.of(Refusal.of(RefusalCode.UNKNOWN_SERVER, "this node watches no servers (quorate kv)"))));
+                    List.of(Refusal.of(RefusalCode.UNKNOWN_SERVER, "this node runs as 'quorate kv' and monitors no servers"))));
         }
     };
 

@@ -8,9 +8,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides when a leader that fails a health check transfers leadership, and to which node. A leader is "unable" if its
- * problem prevents failovers, and "disconnected" if it cannot reach another node. The leader stays unless another node
- * is healthier. Overload causes no transfer, because the load would move with the leadership. Not thread-safe.
+ * Decides when a leader that fails a health check transfers leadership, and to which node. A transfer is considered if
+ * the leader cannot run failovers, or is "disconnected", that is, cannot reach another node. The leader stays unless
+ * another node is healthier. Overload causes no transfer, because the load would move with the leadership. Not
+ * thread-safe.
  */
 final class HandOverPolicy {
 
@@ -27,7 +28,7 @@ final class HandOverPolicy {
     static final int DISCONNECTED_TICKS = 20;
 
     /**
-     * Replaces {@code UNABLE_TICKS} while a recovery is running, because the recovery may be about to end. The wait is
+     * Replaces {@code CANNOT_FAIL_OVER_TICKS} while a recovery is running, because the recovery may be about to end. The wait is
      * limited so that a recovery stuck in a hung hook cannot prevent the transfer.
      */
     static final int RECOVERY_TICKS = 10;

@@ -31,7 +31,7 @@ public final class LogProgressCheck implements HealthCheck {
                         HealthProblem.Code.LOG_STALLED,
                         "this node has applied no log entry for " + STALLED_TICKS + " s or more and is "
                                 + (now.expected() - applied)
-                                + " behind, so its answers are stale; check the disks of the nodes and the network"
+                                + " entries behind, so its responses are stale; check the disks of the nodes and the network"
                                 + " between them"));
     }
 }

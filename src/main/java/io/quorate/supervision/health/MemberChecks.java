@@ -43,7 +43,7 @@ final class MemberChecks {
             problems.add(new HealthProblem(
                     Code.MEMBER_UNREACHABLE,
                     "no reply from " + String.join(", ", unreachable) + " for " + UNREACHABLE_TICKS
-                            + " s or more; check that the node runs and that its Raft port can be reached"));
+                            + " s or more; check that the node is running and that its Raft port is reachable"));
         }
         return problems;
     }

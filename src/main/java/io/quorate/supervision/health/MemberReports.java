@@ -11,7 +11,7 @@ public interface MemberReports {
     /**
      * What is known about another node.
      *
-     * @param answers whether the latest attempt to hear from the node succeeded
+     * @param answers whether the latest attempt to get the node's report succeeded
      * @param problems empty if the node does not answer or does not report them
      */
     record Report(boolean answers, Optional<List<HealthProblem>> problems) {

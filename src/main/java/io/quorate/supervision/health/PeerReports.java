@@ -33,7 +33,7 @@ public final class PeerReports implements MemberReports {
     static final String LEGACY_TOPIC = "status";
 
     /**
-     * The time between requests to a node. Kept below five seconds, after which the channel treats a node as silent and
+     * The time between requests to a node. Kept below five seconds, after which the channel treats a node as unresponsive and
      * limits the requests to it.
      */
     private static final int INTERVAL_TICKS = 4;

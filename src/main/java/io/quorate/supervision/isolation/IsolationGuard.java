@@ -43,13 +43,13 @@ public final class IsolationGuard {
     private static final Duration READ_ONLY_LIMIT = Duration.ofSeconds(5);
 
     /**
-     * A replica that had been refusing connections for this long before the quorum was lost counts as down, so it is no
-     * sign of an isolation.
+     * A replica that had been refusing connections for this long before the quorum was lost counts as down, so its
+     * failure does not indicate that this node is isolated.
      */
     private static final Duration REFUSED_BEFORE = Duration.ofSeconds(3);
 
     /**
-     * As {@code REFUSED_BEFORE}, for a replica that timed out. Longer, because the links to other data centers can fail
+     * As {@code DOWN_AFTER_REFUSING_FOR}, for a replica that timed out. Longer, because the links to other data centers can fail
      * one after another.
      */
     private static final Duration SILENT_BEFORE = Duration.ofSeconds(30);

@@ -31,7 +31,7 @@ final class UnreportedFences {
                 fences.load(in);
             } catch (IOException | IllegalArgumentException e) {
                 LOG.warn(
-                        "Failed to read {}; a primary fenced before the restart needs set-writeable: {}",
+                        "Failed to read {}; use set-writeable on any primary that was fenced before the restart: {}",
                         file,
                         e.toString());
             }
@@ -68,7 +68,7 @@ final class UnreportedFences {
             Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             LOG.warn(
-                    "Failed to write {}; after a restart of this node, a fenced primary needs set-writeable: {}",
+                    "Failed to write {}; if this node restarts, use set-writeable on any primary that it fenced: {}",
                     file,
                     e.toString());
         }

@@ -81,7 +81,7 @@ final class Ballot {
         return failing.failingSince().equals(Optional.of(since));
     }
 
-    /** Returns whether the node is to be asked now; the caller must then call {@link #answered}. */
+    /** Returns whether to request the node's vote now. If so, the caller must then call {@link #answered}. */
     boolean beginRequest(String node, Instant now) {
         Received last = received.get(node);
         Duration pause = isYoung(now) ? FAST_INTERVAL : NORMAL_INTERVAL;

@@ -25,8 +25,8 @@ final class LocalProbes implements ProbeSharing {
     private final String self;
     private final boolean isShared;
     private final ResultFeed feed = new ResultFeed();
-    private final Set<InstanceKey> known = ConcurrentHashMap.newKeySet();
-    private final Set<InstanceKey> assigned = ConcurrentHashMap.newKeySet();
+    private final Set<InstanceKey> knownServers = ConcurrentHashMap.newKeySet();
+    private final Set<InstanceKey> assignedServers = ConcurrentHashMap.newKeySet();
     private final Set<InstanceKey> failing = ConcurrentHashMap.newKeySet();
     private volatile ProbePlan plan = ProbePlan.UNDIVIDED;
     private volatile Instant reachedMostAt;
@@ -39,14 +39,14 @@ final class LocalProbes implements ProbeSharing {
 
     @Override
     public ProbeSharing.Role assign(Observation server, boolean isSource) {
-        known.add(server.key());
+        knownServers.add(server.key());
         String dataCenter =
                 server.instance().map(instance -> instance.place().dataCenter()).orElse("");
         if (isShared && !plan.assigns(self, server.key(), dataCenter, isSource)) {
-            assigned.remove(server.key());
+            assignedServers.remove(server.key());
             return ProbeSharing.Role.STANDBY;
         }
-        assigned.add(server.key());
+        assignedServers.add(server.key());
         return isShared ? ProbeSharing.Role.OWNER : ProbeSharing.Role.INDEPENDENT;
     }
 
@@ -72,20 +72,20 @@ final class LocalProbes implements ProbeSharing {
 
     @Override
     public void forget(InstanceKey server) {
-        known.remove(server);
-        assigned.remove(server);
+        knownServers.remove(server);
+        assignedServers.remove(server);
         failing.remove(server);
         feed.remove(server);
     }
 
     void tick(Instant now) {
-        if (2 * failing.size() <= known.size()) {
+        if (2 * failing.size() <= knownServers.size()) {
             reachedMostAt = now;
         }
     }
 
     boolean failsMost(Instant now) {
-        return 2 * failing.size() > known.size() && now.isAfter(reachedMostAt.plus(FAILING_FOR));
+        return 2 * failing.size() > knownServers.size() && now.isAfter(reachedMostAt.plus(FAILING_FOR));
     }
 
     void follow(ProbePlan next) {
@@ -113,10 +113,10 @@ final class LocalProbes implements ProbeSharing {
     }
 
     int known() {
-        return known.size();
+        return knownServers.size();
     }
 
     int assigned() {
-        return assigned.size();
+        return assignedServers.size();
     }
 }

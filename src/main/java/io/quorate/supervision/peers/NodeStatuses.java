@@ -24,7 +24,7 @@ final class NodeStatuses {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     /**
-     * What a node reports about itself. {@code votedCodes}, {@code plan} and {@code tallies} are used only from the
+     * What a node reports about itself. {@code codesRequiringVote}, {@code plan} and {@code tallies} are used only from the
      * leader's status.
      *
      * @param assigned the number of servers that the node probes regularly

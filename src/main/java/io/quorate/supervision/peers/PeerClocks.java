@@ -13,8 +13,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Tracks how the other nodes' clocks differ from this node's clocks. Each node has two: the wall clock, and the "node
- * clock" by which it judges stored deadlines and which does not follow steps of the wall clock. Thread-safe.
+ * Tracks how the other nodes' clocks differ from this node's clocks. Each node has two: the wall clock and the "node
+ * clock". The node clock decides whether stored deadlines have passed, and does not jump when the wall clock is set.
+ * Thread-safe.
  */
 final class PeerClocks {
 

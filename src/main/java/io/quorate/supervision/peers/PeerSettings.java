@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  * @param votedCodes the analysis codes whose recovery needs a vote; empty when the leader decides alone
  * @param voteTimeout how long a vote may stay undecided before it raises an alarm
  * @param sourceOwners with shared probing, how many nodes regularly probe each server that has replicas
- * @param replicaOwners with shared probing, how many nodes regularly probe each other server
+ * @param replicaOwners with shared probing, how many nodes regularly probe each server that has no replicas
  * @param fallback for each data center, the data centers whose nodes probe its servers when it has no node of its own
  *     available, in order of preference
  */

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Peers {
 
-    /** The interval at which {@link #tick} is to be called. */
+    /** The interval at which {@link #tick} must be called. */
     public static final Duration TICK = Duration.ofMillis(200);
 
     private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
@@ -217,8 +217,8 @@ public final class Peers {
     }
 
     /**
-     * The state of all nodes, for the API. A follower reports the leader's votes and voted codes rather than its own,
-     * because only the leader's take effect.
+     * The state of all nodes, for the API. A follower reports the leader's tallies and the codes for which the leader
+     * requires a vote, because the follower's own settings have no effect.
      */
     public NodesReport report() {
         List<PeerNode> nodes = channel.nodes();

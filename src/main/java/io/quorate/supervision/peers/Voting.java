@@ -18,7 +18,8 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Collects votes on the leader. Each node is asked repeatedly for as long as the leader cannot reach the server. */
+/** Runs on the leader and collects the nodes' votes on failed servers. Each node is asked repeatedly for as long as the
+ * leader cannot reach the server. */
 final class Voting implements Agreement {
 
     static final String TOPIC = "vote";

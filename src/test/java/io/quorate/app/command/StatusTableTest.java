@@ -24,11 +24,11 @@ class StatusTableTest {
         assertThat(table.lines())
                 .containsExactly(
                         "group g, term 3, leader n2",
-                        "asked n1: follower, applied 6 of 6, snapshot at 0",
+                        "queried node n1: follower, applied 6 of 6, snapshot at 0",
                         "",
-                        "NODE  ADDRESS  HTTP            ROLE   STATE   HEARD   BEHIND  PRIORITY  VERSION  LABELS",
-                        "n1    h1:1     http://h1:3000  voter  active  0.0 s   0       0         1.0      dataCenter=ams",
-                        "n3    h3:1     -               voter  silent  90.0 s  -       0         -        -");
+                        "NODE  ADDRESS  HTTP            ROLE   STATE   LAST_CONTACT  BEHIND  PRIORITY  VERSION  LABELS",
+                        "n1    h1:1     http://h1:3000  voter  active  0.0 s         0       0         1.0      dataCenter=ams",
+                        "n3    h3:1     -               voter  silent  90.0 s        -       0         -        -");
     }
 
     @Test

@@ -48,7 +48,7 @@ class KvAddressesTest {
     @Test
     void refusesTheSameAddressForHttpAndRaft() {
         assertThatThrownBy(() -> KvAddresses.of(Optional.of("a:11001"), Optional.of("a:11001"), LOCAL_IP))
-                .hasMessage("--haddr and --raddr both have the port 11001; HTTP and Raft need one each");
+                .hasMessage("--haddr and --raddr both have the port 11001; HTTP and Raft need different ports");
         assertThat(KvAddresses.of(Optional.of("a:11001"), Optional.of("b:11001"), LOCAL_IP)
                         .raft())
                 .isEqualTo("b:11001");

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Every change of mode or backend, after a real node has written to its store. */
+/** Tests every change of log mode or backend after a real node has written to its store. */
 class AbandonedStoreCheckIT {
 
     enum Mode {

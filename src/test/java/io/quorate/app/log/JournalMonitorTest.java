@@ -39,17 +39,17 @@ class JournalMonitorTest {
         JournalMonitor.Listener listener = new JournalMonitor.Listener() {
             @Override
             public void reportProblem(Optional<String> problem) {
-                problem.ifPresent(text -> notifications.getRef().tell("trouble: " + text));
+                problem.ifPresent(text -> notifications.getRef().tell("problem: " + text));
             }
 
             @Override
             public void handOver() {
-                notifications.getRef().tell("hand over");
+                notifications.getRef().tell("transfer leadership");
             }
 
             @Override
             public void stopNode(String reason) {
-                notifications.getRef().tell("end: " + reason);
+                notifications.getRef().tell("stop node: " + reason);
             }
         };
         kit.spawn(JournalMonitor.startAfter(ready, JournalMonitor.create(check, limit, listener)));
@@ -61,10 +61,10 @@ class JournalMonitorTest {
         TestProbe<String> notifications = spawnMonitor(
                 () -> CompletableFuture.failedFuture(new IllegalStateException("The server at db:3306 is gone.")));
         notifications.fishForMessage(
-                Duration.ofSeconds(60), line -> line.equals("hand over") ? stopFishing() : keepFishing());
+                Duration.ofSeconds(60), line -> line.equals("transfer leadership") ? stopFishing() : keepFishing());
         notifications.fishForMessage(
                 Duration.ofSeconds(60),
-                line -> line.startsWith("end: ")
+                line -> line.startsWith("stop node: ")
                                 && line.contains("1 s (RaftBackendGoneSeconds): The server at db:3306 is gone.")
                         ? stopFishing()
                         : keepFishing());
@@ -79,7 +79,7 @@ class JournalMonitorTest {
         });
         notifications.fishForMessage(
                 Duration.ofSeconds(60),
-                line -> line.startsWith("end: ") && line.contains("it does not answer")
+                line -> line.startsWith("stop node: ") && line.contains("the database does not respond")
                         ? stopFishing()
                         : keepFishing());
         assertThat(checks).hasValue(1);
@@ -93,12 +93,12 @@ class JournalMonitorTest {
         notifications.expectNoMessage(Duration.ofSeconds(2));
         ready.complete("read");
         notifications.fishForMessage(
-                Duration.ofSeconds(60), line -> line.startsWith("end: ") ? stopFishing() : keepFishing());
+                Duration.ofSeconds(60), line -> line.startsWith("stop node: ") ? stopFishing() : keepFishing());
     }
 
     /**
-     * If the check did not return, the handover would come after one second, a sixth of the limit. A busy machine may need half a
-     * second to answer.
+     * With a limit of six seconds, a hung check would cause a leadership transfer after one second. The limit is this
+     * high because even a healthy check may take half a second on a busy machine.
      */
     @Test
     void aHealthyDatabaseCausesNoNotification() {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A single node on the SQLite file of an orchestrator or ham4db. */
+/** Tests a single node that shares its SQLite file with a running orchestrator or ham4db. */
 class OrchestratorWatchTest {
 
     /** Runs a statement in the backend database. */

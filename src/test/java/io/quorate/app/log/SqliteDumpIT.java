@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code .dump} of {@code SQLite3DataFile}, loaded for a new node and for the same one. */
+/** Tests restoring a {@code .dump} of {@code SQLite3DataFile}, both on a new node and on the original node. */
 class SqliteDumpIT {
 
     @TempDir

@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Predicate;
 
-/** The {@code sqlite3} program, as an operator uses it. */
+/** Runs the {@code sqlite3} command-line shell as an operator would. */
 public final class SqliteShell {
 
     private SqliteShell() {}
@@ -29,7 +29,7 @@ public final class SqliteShell {
         return output;
     }
 
-    /** Dumps the file of a running node once its backup meets the condition. */
+    /** Dumps a running node's database once the state in its backup table meets the condition. */
     public static String dumpWhen(Path database, Predicate<ReplicatedState> condition)
             throws IOException, InterruptedException {
         await().atMost(Duration.ofMinutes(1)).ignoreExceptions().until(() -> {
@@ -41,7 +41,7 @@ public final class SqliteShell {
         return run(database, ".dump");
     }
 
-    /** Replaces the file with the dump. */
+    /** Recreates the database file from the dump. */
     public static void load(String dump, Path database) throws IOException, InterruptedException {
         Files.createDirectories(database.getParent());
         Files.deleteIfExists(database);

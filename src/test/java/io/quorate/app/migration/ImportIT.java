@@ -75,7 +75,7 @@ class ImportIT {
             node.restart(Map.of("ImportOnFirstStart", false));
             List<FleetEvent> events = new CopyOnWriteArrayList<>();
             var unused = node.readModel().subscribe(events::add);
-            // Larger than the body limit of other requests.
+            // This makes the import request larger than the body limit that applies to other requests.
             String copy = sample.writeSqliteFile(
                             folder, "orchestrator", "UPDATE topology_recovery_steps SET message = hex(zeroblob(50000))")
                     .toString();

@@ -26,7 +26,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** A backend with the columns that an import reads. The first server is the primary, after a failover and a failback. */
+/**
+ * A sample orchestrator or ham4db backend with the columns that an import reads. Its history has a failover and a
+ * failback, so the first server is the primary again.
+ */
 public final class SampleBackend implements AutoCloseable {
     final Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     final Instant past = now.minusSeconds(300);
@@ -38,14 +41,14 @@ public final class SampleBackend implements AutoCloseable {
         this.servers.addAll(servers);
     }
 
-    /** For tests that probe nothing. */
+    /** Creates a sample with made-up host names, for tests that do not probe the servers. */
     static SampleBackend withPlaceholderHosts() {
         return new SampleBackend(Stream.of("db1", "db2", "db3")
                 .map(host -> new InstanceKey(host, 3306))
                 .toList());
     }
 
-    /** Servers on reserved loopback ports that refuse connections. */
+    /** Creates a sample whose servers are reserved loopback ports that refuse connections. */
     public static SampleBackend withUnreachableServers() throws IOException {
         SampleBackend sample = new SampleBackend(List.of());
         for (int i = 0; i < 3; i++) {
@@ -82,7 +85,7 @@ public final class SampleBackend implements AutoCloseable {
         connection.commit();
     }
 
-    /** A new file in WAL mode, as orchestrator leaves it. */
+    /** Writes the sample to a new SQLite file in WAL mode, the mode that orchestrator uses. */
     public Path writeSqliteFile(Path folder, String program, String... edits) throws IOException, SQLException {
         Path file = Files.createTempFile(folder, program + " ", ".db");
         try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file + "?journal_mode=WAL")) {

@@ -65,7 +65,7 @@ class StartupImportTest {
                 InstantSource.fixed(sample.now));
     }
 
-    /** The log of a leader that dies after this many changes. */
+    /** Wraps the log so that proposals fail after the given number of changes, as if the leader had died. */
     private static ReplicatedLog failingAfter(int changes, FakeLog log) {
         return (ReplicatedLog) java.lang.reflect.Proxy.newProxyInstance(
                 FakeLog.class.getClassLoader(),

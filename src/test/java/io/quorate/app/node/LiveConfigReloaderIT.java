@@ -19,7 +19,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
-/** A running node reads its configuration file again. */
+/** Tests reloading the configuration file on a running node. */
 class LiveConfigReloaderIT {
 
     private static final ServerDistribution DISTRIBUTION = ServerDistribution.MYSQL_8_0;
@@ -85,7 +85,7 @@ class LiveConfigReloaderIT {
                     "reloaded.probe"));
             node.reload();
 
-            await("the write probe has created its table, and the new query has seen it")
+            await("the new data center query finds the table that the write probe created")
                     .atMost(Duration.ofSeconds(90))
                     .until(() -> node.readModel()
                             .view()
@@ -100,7 +100,7 @@ class LiveConfigReloaderIT {
         return details.path("RecoverMasterClusterFilters").path(0).asText();
     }
 
-    /** Existing connections survive a password change. */
+    /** Kills the node's connections, because existing connections survive a password change. */
     private static void disconnectAll(SandboxServer server) {
         String killStatements = server.queryOne("SELECT GROUP_CONCAT('KILL ', id SEPARATOR ';')"
                         + " FROM information_schema.processlist WHERE user = 'quorate'")

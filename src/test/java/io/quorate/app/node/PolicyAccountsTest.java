@@ -51,6 +51,7 @@ class PolicyAccountsTest {
         assertThat(accounts.forServer(key("pay1"))).containsExactly(COMMON);
         assertThat(accounts.forServer(key("stranger"))).containsExactly(COMMON);
 
+        // This credential set is not defined in this node's configuration.
         setCredentialSet("of another node");
         assertThat(accounts.forServer(key("db1"))).containsExactly(COMMON);
     }

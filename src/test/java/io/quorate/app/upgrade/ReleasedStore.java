@@ -69,7 +69,8 @@ enum ReleasedStore {
 
     /** Writes the configuration of a node whose data is in {@code folder/data}. */
     Path configure(Path folder, Optional<SandboxServer> mysql) throws IOException {
-        // The address in the archived membership. The only member never connects to itself, so it can bind any port.
+        // The advertised address must match the archived Raft membership. The only member never connects to itself,
+        // so it can listen on any port.
         String address = "127.0.0.1:" + (isMysql() ? 15870 : 28151);
         ObjectNode settings = new ObjectMapper()
                 .createObjectNode()
@@ -108,7 +109,7 @@ enum ReleasedStore {
         return Files.writeString(folder.resolve("quorate.json"), settings.toString());
     }
 
-    /** Returns the body of a successful response. */
+    /** Sends an HTTP request to the node, asserts that it succeeds, and returns the response body. */
     static String send(InetSocketAddress node, String method, String path, String body)
             throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.getPort() + path))

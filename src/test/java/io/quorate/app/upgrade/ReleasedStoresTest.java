@@ -28,7 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Each store holds a snapshot and later entries. The node serves only keys, so it neither probes nor expires anything. */
+/**
+ * Tests that this build loads the stores written by earlier releases. Each store holds a snapshot and later log
+ * entries. The node runs only the key-value store, so no probe or expiry changes the state.
+ */
 class ReleasedStoresTest {
 
     private static final CBORMapper CBOR = new CBORMapper();
@@ -67,7 +70,7 @@ class ReleasedStoresTest {
         }
     }
 
-    /** One fence and one setting come from the snapshot, the others from later entries. */
+    /** One fenced primary and one policy setting come from the snapshot; the others come from later log entries. */
     private static void assertFencesAndPolicy(ReplicatedState state) {
         assertThat(state.recoveries().servers().all())
                 .filteredOn(status -> status.role() == ServerStatus.Role.PRIMARY)
@@ -102,7 +105,7 @@ class ReleasedStoresTest {
         return decodeState(StateCodec.encode(node.readModel().state()));
     }
 
-    /** Omits {@code activatedFormat}, which a node raises automatically. */
+    /** Omits {@code activatedFormat}, which a node upgrades automatically. */
     private static JsonNode decodeState(byte[] state) throws IOException {
         return ((ObjectNode) CBOR.readTree(state)).without("activatedFormat");
     }

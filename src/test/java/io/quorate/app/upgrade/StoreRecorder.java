@@ -33,8 +33,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Records each missing {@link ReleasedStore}. Runs the released jars, whose {@code target} directory is the argument,
- * through metadata changes, a failover, a snapshot, a second failover and further changes.
+ * Creates the archive of each {@link ReleasedStore} that does not have one yet. It starts a node from the released
+ * jars, then performs metadata changes, a failover, a snapshot, a second failover and further changes.
+ *
+ * <p>Argument: the {@code target} directory of the released build.
  */
 public final class StoreRecorder {
 
@@ -160,7 +162,7 @@ public final class StoreRecorder {
         }
     }
 
-    /** One statement per line. */
+    /** Returns an SQL dump of the schema, with one statement per line. */
     private List<String> dump(String schema) throws SQLException {
         List<String> lines = new ArrayList<>(List.of("USE " + schema));
         for (List<Object> table : query("SHOW TABLES FROM " + schema)) {

@@ -10,7 +10,10 @@ import java.util.Map;
 
 /** Builds one reply of the MySQL client/server protocol: text result sets, with {@code CLIENT_DEPRECATE_EOF}. */
 final class Packets {
-    /** Long passwords and flags, protocol 4.1, transactions, multiple statements and results, plugin authentication, no EOF packets. */
+    /**
+     * The server's capability flags: long passwords, long column flags, protocol 4.1, transactions, multiple statements
+     * and results, plugin authentication, and no EOF packets.
+     */
     private static final int CAPABILITIES = 0x010BA205;
 
     private static final int AUTOCOMMIT = 2;
@@ -30,7 +33,7 @@ final class Packets {
         status = AUTOCOMMIT;
     }
 
-    /** Whether another result follows the next one. */
+    /** Sets whether the result that is written next is followed by another result. */
     void setMoreResults(boolean follows) {
         status = AUTOCOMMIT | (follows ? MORE_RESULTS : 0);
     }
@@ -51,10 +54,10 @@ final class Packets {
     }
 
     void ok() {
-        status(0);
+        writeStatusPacket(0);
     }
 
-    private void status(int header) {
+    private void writeStatusPacket(int header) {
         begin().put((byte) header).putShort((short) 0).putShort((short) status).putShort((short) 0);
         end();
     }
@@ -70,10 +73,10 @@ final class Packets {
         columns.forEach(this::column);
         for (List<String> row : rows) {
             begin();
-            row.forEach(this::text);
+            row.forEach(this::writeLengthEncoded);
             end();
         }
-        status(0xFE);
+        writeStatusPacket(0xFE);
     }
 
     private void column(String name) {
@@ -82,7 +85,7 @@ final class Packets {
         if (known != null) {
             out.put(known);
         } else {
-            List.of("def", "", "", "", name, "").forEach(this::text);
+            List.of("def", "", "", "", name, "").forEach(this::writeLengthEncoded);
             out.put((byte) 12)
                     .put(UTF8MB4)
                     .put((byte) 0)
@@ -94,7 +97,7 @@ final class Packets {
         end();
     }
 
-    private void text(String value) {
+    private void writeLengthEncoded(String value) {
         byte[] bytes = utf8(value);
         if (bytes.length < 251) {
             out.put((byte) bytes.length);

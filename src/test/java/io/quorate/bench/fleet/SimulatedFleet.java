@@ -13,7 +13,7 @@ import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Starts and controls {@link Simulator} processes. For one thread. */
+/** Starts and controls {@link Simulator} processes. Not thread-safe. */
 public final class SimulatedFleet implements AutoCloseable {
     public static final int CLUSTER_SIZE = Simulator.CLUSTER_SIZE;
 
@@ -63,7 +63,7 @@ public final class SimulatedFleet implements AutoCloseable {
     }
 
     public void makeUnresponsive(List<InstanceKey> servers) {
-        sendCommand(servers.stream().map(InstanceKey::host).collect(Collectors.joining(" ", "SILENT ", "")));
+        sendCommand(servers.stream().map(InstanceKey::host).collect(Collectors.joining(" ", "UNRESPONSIVE ", "")));
     }
 
     public void kill(List<InstanceKey> servers) {
@@ -74,7 +74,7 @@ public final class SimulatedFleet implements AutoCloseable {
         sendCommand("reset");
     }
 
-    /** The live servers that were probed since the reset. */
+    /** The number of live servers that were probed since the counters were reset. */
     public long probed() {
         return sendCommand("probed").getSum();
     }
@@ -92,12 +92,12 @@ public final class SimulatedFleet implements AutoCloseable {
         return Duration.ofNanos(sendCommand("gap").getMax());
     }
 
-    /** The former replicas that are writable. */
+    /** The number of former replicas that are writable. */
     public long promoted() {
         return sendCommand("promoted").getSum();
     }
 
-    /** The replicas that replicate from a promoted server. */
+    /** The number of replicas that replicate from a promoted server. */
     public long repointed() {
         return sendCommand("repointed").getSum();
     }

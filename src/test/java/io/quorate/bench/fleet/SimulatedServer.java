@@ -33,14 +33,14 @@ final class SimulatedServer {
     boolean isIoStarted;
     boolean isSqlStarted;
 
-    /** An I/O thread notices a silent source only when it is restarted. */
+    /** An I/O thread notices an unresponsive source only when it is restarted. */
     boolean hasFailedToConnect;
 
     long probes;
     long probedAt;
     long longestGap;
 
-    /** Joins the cluster, whose first server is the primary. */
+    /** Creates a server and adds it to the cluster. The first server of a cluster is the primary. */
     SimulatedServer(InstanceKey key, int id, List<SimulatedServer> cluster) {
         this.key = key;
         this.cluster = cluster;
@@ -129,7 +129,7 @@ transaction_isolation=REPEATABLE-READ
         probedAt = now;
     }
 
-    /** A column of {@code SHOW REPLICA STATUS}. */
+    /** Returns the value of the given {@code SHOW REPLICA STATUS} column. */
     String status(String column) {
         SimulatedServer currentSource = Objects.requireNonNull(source);
         boolean hasError = currentSource.health == Health.DEAD || hasFailedToConnect;

@@ -7,7 +7,10 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The statements of a login, a probe and a GTID failover. Any other is answered with a syntax error and printed. */
+/**
+ * Simulates the SQL statements that a login, a probe and a GTID failover use. Any other statement is printed and
+ * answered with a syntax error.
+ */
 final class SimulatedSql {
     /** The full column list, because the driver's cost grows with the number of columns. */
     private static final List<String> REPLICA_STATUS = List.of("""
@@ -60,7 +63,7 @@ Source_public_key_path Get_Source_public_key Network_Namespace
         if (sql.startsWith("SELECT")) {
             return select(sql);
         }
-        Statement change = change(sql);
+        Statement change = parseChange(sql);
         return server -> {
             change.run(server);
             out.ok();
@@ -143,7 +146,7 @@ Source_public_key_path Get_Source_public_key Network_Namespace
         throw unsupported(sql);
     }
 
-    private static Statement change(String sql) {
+    private static Statement parseChange(String sql) {
         if (sql.startsWith("STOP REPLICA") || sql.startsWith("START REPLICA")) {
             return server -> switchThreads(server, sql);
         }

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 
 /**
  * Serves clusters of a primary and three replicas on one thread. Each line of standard input is a command, answered with a
- * number on standard output. Ends with its input.
+ * number on standard output. Exits when standard input is closed.
  *
  * <p>Arguments: port, number of the first cluster, number of clusters.
  */
@@ -131,7 +131,7 @@ public final class Simulator {
         return server.isWritable() && server.cluster.indexOf(server) > 0;
     }
 
-    /** As with SIGSTOP, the kernel still accepts connections to a silent server. */
+    /** As with SIGSTOP, the kernel still accepts connections to an unresponsive server. */
     private long fail(SimulatedServer.Health health, Set<String> hosts) {
         for (SelectionKey key : selector.keys()) {
             SimulatedServer server = (SimulatedServer) key.attachment();
@@ -173,7 +173,7 @@ public final class Simulator {
         }
     }
 
-    /** A client sends one packet and waits for the reply. */
+    /** Reads at most one packet, because a client waits for the reply before it sends the next. */
     private void read(SelectionKey key) throws IOException {
         SocketChannel client = (SocketChannel) key.channel();
         input.clear();
@@ -202,7 +202,7 @@ public final class Simulator {
         send(client);
     }
 
-    /** A reply is far smaller than the socket's buffer. */
+    /** Busy-waiting is acceptable here, because a reply is far smaller than the socket's buffer. */
     private void send(SocketChannel client) throws IOException {
         ByteBuffer reply = out.bytes();
         while (reply.hasRemaining()) {

@@ -20,12 +20,12 @@ import java.util.stream.Stream;
  */
 public final class TmuxConsole implements AutoCloseable {
 
-    /** Fits every table even with the longest loopback addresses, which depend on the process ID. */
+    /** Wide enough for every table, even with the longest loopback addresses (they depend on the process ID). */
     public static final int COLUMNS = 160;
 
     private final Path socket;
 
-    /** @param variables {@code NAME=value} */
+    /** @param variables environment variables for the client, each as {@code NAME=value} */
     public TmuxConsole(Path folder, String... variables) throws IOException {
         Path directory = Files.createTempDirectory(folder, "");
         socket = directory.resolve("s");

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.openqa.selenium.Keys;
 
-/** Dialogs, confirmations and permissions, on a node without MySQL servers. */
+/** Tests the web UI's dialogs, confirmations and permissions, on a node without MySQL servers. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ActionsPageIT {
 

@@ -35,8 +35,8 @@ public final class Browser implements AutoCloseable {
             "/usr/bin/chromedriver", "/usr/lib/chromium-browser/chromedriver", "/snap/bin/chromium.chromedriver");
 
     /**
-     * Warns at each start that Selenium has no classes for this browser's DevTools protocol. The tests do not need
-     * them.
+     * Silenced, because it warns at each start that Selenium has no classes for this browser's DevTools protocol.
+     * The tests do not need those classes.
      */
     private static final Logger PROTOCOL_LOGGER = Logger.getLogger("org.openqa.selenium.devtools.CdpVersionFinder");
 
@@ -50,8 +50,8 @@ public final class Browser implements AutoCloseable {
 
     /** Aborts the test when this machine has no Chromium, or no driver for it. */
     public static Browser open() {
-        Path binary = find("CHROMIUM", BROWSERS);
-        Path driverBinary = find("CHROMEDRIVER", DRIVERS);
+        Path binary = findExecutable("CHROMIUM", BROWSERS);
+        Path driverBinary = findExecutable("CHROMEDRIVER", DRIVERS);
         Path profile = temporaryFolder();
         PROTOCOL_LOGGER.setLevel(Level.SEVERE);
         LoggingPreferences logs = new LoggingPreferences();
@@ -82,16 +82,16 @@ public final class Browser implements AutoCloseable {
         return new Browser(profile, new ChromeDriver(service, options));
     }
 
-    private static Path find(String variable, List<String> paths) {
-        Optional<Path> found = Stream.concat(Stream.ofNullable(System.getenv(variable)), paths.stream())
+    private static Path findExecutable(String variable, List<String> paths) {
+        Optional<Path> executable = Stream.concat(Stream.ofNullable(System.getenv(variable)), paths.stream())
                 .map(Path::of)
                 .filter(Files::isExecutable)
                 .findFirst();
-        if (found.isEmpty()) {
+        if (executable.isEmpty()) {
             Assumptions.abort("no browser for the web UI tests: none of " + paths + " exists, and $" + variable
                     + " does not name an executable (Debian: chromium and chromium-driver)");
         }
-        return found.orElseThrow();
+        return executable.orElseThrow();
     }
 
     private static Path temporaryFolder() {

@@ -1,6 +1,6 @@
 package io.quorate.dashboard.web;
 
-/** Computes contrasts in the page, as WCAG 2.2 defines them (relative luminance). */
+/** Computes the page's colour contrast ratios from relative luminance, as WCAG 2.2 defines them. */
 final class ContrastScript {
 
     private ContrastScript() {}
@@ -29,16 +29,16 @@ final class ContrastScript {
                 ['failing', 'ground panel raised failing-ground failing-stripe'],
                 ['recovering', 'panel raised recovering-ground'],
               ];
-              let weakest = [99, ''];
-              for (const [color, grounds] of pairs) {
-                for (const ground of grounds.split(' ')) {
-                  const [a, b] = [luminance(color), luminance(ground)].sort((x, y) => y - x);
+              let lowest = [99, ''];
+              for (const [color, backgrounds] of pairs) {
+                for (const background of backgrounds.split(' ')) {
+                  const [a, b] = [luminance(color), luminance(background)].sort((x, y) => y - x);
                   const ratio = (a + 0.05) / (b + 0.05);
-                  if (ratio < weakest[0]) weakest = [ratio, `${color} on ${ground}`];
+                  if (ratio < lowest[0]) lowest = [ratio, `${color} on ${background}`];
                 }
               }
               probe.remove();
-              return weakest.join(' ');
+              return lowest.join(' ');
             })()
             """;
 }

@@ -12,7 +12,7 @@ import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** A page on another origin tries to change a node. The browser maps {@code *.test} to loopback. */
+/** Checks that a page on another origin cannot change a node's state. The browser maps {@code *.test} to loopback. */
 class CrossSitePageIT {
 
     private static final String LOAD_IMAGE_SCRIPT =

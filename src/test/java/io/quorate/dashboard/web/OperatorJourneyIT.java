@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.Keys;
 
-/** An operator runs a real MySQL cluster from Chromium, starting with an empty installation. */
+/** Manages a real MySQL cluster through the web UI, as an operator would, starting with an empty installation. */
 class OperatorJourneyIT {
 
     @AutoClose
@@ -285,7 +285,7 @@ class OperatorJourneyIT {
         user.assertAccessible("failing");
         user.click("a[href$='/readiness']");
         user.sees("h2 code", "dead_primary");
-        user.assertAccessible("why");
+        user.assertAccessible("failure-analysis");
         user.click(".page-head [data-command=recover]");
         user.sees(".plan", replica2.key().toString());
         user.assertAccessible("recover");

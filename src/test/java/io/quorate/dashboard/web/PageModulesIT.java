@@ -83,14 +83,14 @@ class PageModulesIT {
         String results = evaluate("dom", """
                 const box = document.body.appendChild(document.createElement('div'));
                 const render = m.renderer(box);
-                const page = (news) => m.h('div', null, m.h('section', null, 'verdict'), news && m.h('section', null, 'news'),
+                const page = (hasNews) => m.h('div', null, m.h('section', null, 'verdict'), hasNews && m.h('section', null, 'news'),
                   m.h('div', null, m.h('button', null, 'row')));
                 render(page(false));
                 const row = box.querySelector('button');
                 row.focus();
-                const results = [true, false, true].map((news) => {
-                  render(page(news));
-                  return document.activeElement === row && box.querySelectorAll('section').length === (news ? 2 : 1);
+                const results = [true, false, true].map((hasNews) => {
+                  render(page(hasNews));
+                  return document.activeElement === row && box.querySelectorAll('section').length === (hasNews ? 2 : 1);
                 });
                 box.remove();
                 return results.join(' ');
@@ -106,13 +106,13 @@ class PageModulesIT {
                 const list = (keys) => m.h('ul', null, [...keys].map((k) => m.h('li', { key: k }, k)));
                 const elements = () => new Map([...box.querySelectorAll('li')].map((e) => [e.textContent, e]));
                 render(list('abcdefg'));
-                const first = elements();
+                const original = elements();
                 const results = [];
                 for (const order of ['gabcdef', 'bcdefga', 'xgfedcbay', 'dac', 'abcdefg']) {
                   render(list(order));
-                  const now = elements();
-                  results.push([...now.keys()].join('') === order
-                    && [...'dac'].every((k) => now.get(k) === first.get(k)));
+                  const current = elements();
+                  results.push([...current.keys()].join('') === order
+                    && [...'dac'].every((k) => current.get(k) === original.get(k)));
                 }
                 return results.join();
                 """);

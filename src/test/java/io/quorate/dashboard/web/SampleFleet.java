@@ -11,7 +11,7 @@ import io.quorate.readmodel.SampleServers;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** A node whose view has 1,000 servers: one primary with 200 replicas, and 80 small clusters. */
+/** A node that monitors 1,000 sample servers: one primary with 200 replicas, and 80 small clusters. */
 public final class SampleFleet implements AutoCloseable {
 
     private static final List<String> DATA_CENTERS = List.of("ams", "fra", "lon");

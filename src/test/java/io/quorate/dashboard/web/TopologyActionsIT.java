@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The less common actions of the server menu, from Chromium on real servers. */
+/** Runs the less common actions of the server menu in Chromium, against real MySQL servers. */
 @Tag("long")
 class TopologyActionsIT {
 
@@ -34,7 +34,7 @@ class TopologyActionsIT {
     private SandboxServer replica1;
     private SandboxServer replica2;
 
-    /** MySQL 9, for its clone plugin. */
+    /** Uses MySQL 9, because one test needs its clone plugin. */
     @BeforeEach
     void start() {
         browser = Browser.open();

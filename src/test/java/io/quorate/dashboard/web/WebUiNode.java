@@ -45,7 +45,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** A node with a real HTTP server and a fixed clock. The test publishes its servers. */
+/** A node with a real HTTP server and a fixed clock. Tests publish sample topologies to its read model. */
 final class WebUiNode implements AutoCloseable {
 
     static final Instant NOW = SampleServers.NOW;
@@ -166,7 +166,7 @@ final class WebUiNode implements AutoCloseable {
         }
     }
 
-    /** Only the cluster {@code shop} is recovered. */
+    /** Automatic recovery is enabled only for the cluster {@code shop}. */
     private ReadinessQueries readiness() {
         ClusterFilter shop = ClusterFilter.of(List.of("alias=shop"));
         RecoveryPolicy policy = RecoveryPolicy.DEFAULT.with(RecoveryPolicy.Scope.DEFAULT.withPrimaries(shop));

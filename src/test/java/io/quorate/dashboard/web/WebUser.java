@@ -15,7 +15,7 @@ import org.awaitility.core.ConditionTimeoutException;
 import org.awaitility.core.ThrowingRunnable;
 import org.openqa.selenium.JavascriptException;
 
-/** The steps of a person who uses the web UI. Each step waits for the page. */
+/** Performs a user's actions in the web UI. Each action waits until the page is ready for it. */
 public record WebUser(Browser browser) {
 
     /** A directory for screenshots of each inspected page; none are taken by default. */
@@ -39,7 +39,7 @@ public record WebUser(Browser browser) {
             eventually(() -> {
                 var elementTexts = browser.texts(selector);
                 assertThat(elementTexts)
-                        .as(() -> selector + " in: " + browser.text("body"))
+                        .as(() -> selector + " on the page with this text: " + browser.text("body"))
                         .isNotEmpty();
                 for (String text : texts) {
                     assertThat(String.join("\n", elementTexts)).contains(text);
@@ -101,7 +101,7 @@ public record WebUser(Browser browser) {
         closeDialog();
     }
 
-    /** Runs the open plan of a destructive action. */
+    /** Confirms a destructive action by typing the name of its subject, runs the plan and closes the dialog. */
     void confirm(Object subject) {
         fill("confirmation", subject.toString());
         runPlan();
@@ -122,7 +122,7 @@ public record WebUser(Browser browser) {
                 "new Promise(requestAnimationFrame).then(() => Promise.allSettled(document.getAnimations().map(a => a.finished)))");
     }
 
-    /** Asserts that axe-core finds nothing serious and that nothing overflows, in both themes and widths. */
+    /** Asserts that axe-core finds no serious violation and nothing overflows, in narrow dark and wide light mode. */
     public void assertAccessible(String name) {
         seesNo(".loading");
         try (InputStream axe = Objects.requireNonNull(WebUser.class.getResourceAsStream("/axe.min.js"))) {
@@ -132,7 +132,7 @@ public record WebUser(Browser browser) {
             assertAccessible(name + "-narrow", "dark", 390);
             if (!SCREENSHOT_FOLDER.isEmpty()) {
                 browser.resize(1440, 900);
-                save(name + "-dark");
+                saveScreenshot(name + "-dark");
             }
             assertAccessible(name + "-light", "light", 1440);
         } catch (IOException e) {
@@ -143,7 +143,7 @@ public record WebUser(Browser browser) {
     private void assertAccessible(String name, String scheme, int width) throws IOException {
         browser.resize(width, 900);
         browser.emulateColorScheme(scheme);
-        save(name);
+        saveScreenshot(name);
         // A live update can redraw the page during a check.
         eventually(() -> assertThat(browser.evaluateAsync(AXE_VIOLATIONS_SCRIPT))
                 .as(name)
@@ -155,7 +155,7 @@ public record WebUser(Browser browser) {
                 .isEmpty();
     }
 
-    private void save(String name) throws IOException {
+    private void saveScreenshot(String name) throws IOException {
         if (!SCREENSHOT_FOLDER.isEmpty()) {
             awaitAnimations();
             Files.write(

@@ -1,5 +1,5 @@
 /**
- * Tests the web UI in headless Chromium, against a real HTTP server whose read model the test feeds.
+ * Tests the web UI in headless Chromium, against a real HTTP server whose read model the tests fill with sample data.
  *
  * <p>Only {@code OperatorJourneyIT} and {@code TopologyActionsIT} start MySQL servers.
  *

@@ -161,7 +161,7 @@ public class AuthenticatorTest {
         }
     }
 
-    /** Transactions and binlog events contain row data. */
+    /** These resources require write permission, because transactions and binlog events contain row data. */
     @Test
     void readonlyUserCannotReadBinlogContents() {
         Authentication multi =

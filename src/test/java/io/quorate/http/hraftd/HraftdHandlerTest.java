@@ -129,7 +129,7 @@ class HraftdHandlerTest {
                         .get("msg")
                         .asText())
                 .isEqualTo(
-                        "the keys and values of one body are 1566003 bytes, at most 1048576 are allowed; split the request");
+                        "the keys and values in the body total 1566003 bytes, but at most 1048576 are allowed; split the request");
         assertThat(post("/hraftd/key", "x".repeat(5_000_000)).status()).isEqualTo(413);
         assertThat(node.send(HttpRequest.PUT("/hraftd/key/k")).status()).isEqualTo(405);
         assertThat(node.log.proposed()).isEmpty();
@@ -296,7 +296,7 @@ class HraftdHandlerTest {
     @Test
     void refusesJobs() {
         assertThat(post("/hraftd/dojob/myjob", "{}").body())
-                .isEqualTo("{\"ok\":false,\"msg\":\"no job is registered as '/myjob': this program runs no jobs\"}");
+                .isEqualTo("{\"ok\":false,\"msg\":\"no job is registered as '/myjob': Quorate does not support jobs\"}");
         assertThat(node.get("/hraftd/dojob/myjob").status()).isEqualTo(405);
     }
 

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Tests the reuse of the connections that a follower forwards requests on. */
+/** Tests that a follower reuses its connections to the leader when it forwards requests. */
 class LeaderConnectionsTest {
 
     private static final String FORWARDED_PATH = "/api/clusters?consistency=leader";

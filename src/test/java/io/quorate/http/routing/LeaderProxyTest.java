@@ -62,7 +62,7 @@ class LeaderProxyTest {
         leader.log.setLeadership(new Leadership(true, 7, Optional.of("n2")));
         setLeaderPort(leaderServer.address().getPort());
         follower.log.setLeadership(new Leadership(false, 7, Optional.of("n2")));
-        FOLLOWER_RAFT_VIEW.remove(Optional.empty());
+        FOLLOWER_RAFT_VIEW.setRemovalMessage(Optional.empty());
         FOLLOWER_RAFT_VIEW.calls.clear();
     }
 
@@ -129,7 +129,7 @@ class LeaderProxyTest {
         }
     }
 
-    /** Nodes may be configured with different authentication methods. */
+    /** The leader may reject a request that this node accepts, because nodes can use different authentication methods. */
     @Test
     void newlyStartedNodeAnswersLocallyWhenTheLeaderReturns401() throws IOException {
         var rejectingLeader =
@@ -259,7 +259,7 @@ class LeaderProxyTest {
     @Test
     void removedNodeReportsItsRemoval() {
         FOLLOWER_RAFT_VIEW.withoutLeader();
-        FOLLOWER_RAFT_VIEW.remove(Optional.of("This node, n1, was removed"));
+        FOLLOWER_RAFT_VIEW.setRemovalMessage(Optional.of("This node, n1, was removed"));
         follower.log.setLeadership(Leadership.NONE);
         assertThat(get("/api/tag/db1/3306?tag=x=1"))
                 .startsWith("HTTP/1.1 503")

@@ -13,7 +13,10 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The backend keeps the locks of a connection that the node closed while the network dropped its packets. */
+/**
+ * If a node closes a connection during a network outage, the backend does not notice and keeps the connection's locks.
+ * The node must therefore kill that connection on the server.
+ */
 class ClosedConnectionsIT {
 
     @Test
@@ -29,7 +32,7 @@ class ClosedConnectionsIT {
             await().until(() -> thread.state(workingConnection) == ServerThread.State.IDLE);
             LostConnectionDetector detector = new LostConnectionDetector(
                     () -> {
-                        throw new SQLException("no connection is waiting, so none is checked");
+                        throw new SQLException("the detector should not open a connection in this test");
                     },
                     Runnable::run,
                     Duration.ofMinutes(1));

@@ -23,8 +23,8 @@ class MysqlStoreTest {
         Throwable failure = catchThrowable(new MysqlStore(StoreSettings.from(config))::open);
         assertThat(failure)
                 .isInstanceOf(JournalException.class)
-                .hasMessageStartingWith("The journal in MySQL schema quorate at " + server + " failed at opening it")
-                .hasMessageEndingWith("Check that the server runs, and the account's rights.");
+                .hasMessageStartingWith("The journal in MySQL schema quorate at " + server + " failed while opening it")
+                .hasMessageEndingWith("Check that the server is running and that the account has the required privileges.");
         assertThat(failure.getMessage()).hasLineCount(1);
     }
 }

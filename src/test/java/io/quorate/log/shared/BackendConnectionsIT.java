@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Tests which errors and locks a node's connections leave on a paused, slow or unreachable backend. */
+/** Tests that a node leaves no handshake errors or stale locks on a backend that is paused, slow or unreachable. */
 class BackendConnectionsIT {
 
     private static final ServerDistribution VERSION = ServerDistribution.MYSQL_8_0;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A backend works whatever its server's defaults for new sessions are. */
+/** Tests that a backend works even if its server has unusual global defaults for session variables. */
 class BackendGlobalsIT {
 
     @ParameterizedTest

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
 
-/** HAProxy with the sample configuration, in front of local ports in order of preference. */
+/** Runs HAProxy with the sample configuration. It routes connections to local servers in order of preference. */
 final class BackendProxy implements AutoCloseable {
 
     static final String CHECK_USER = "CREATE USER haproxy@'%'";

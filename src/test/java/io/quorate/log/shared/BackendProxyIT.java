@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The health check of conf/haproxy-backend.cfg, with the real HAProxy. */
+/** Tests the health check in conf/haproxy-backend.cfg with a real HAProxy. */
 class BackendProxyIT {
 
     @TempDir

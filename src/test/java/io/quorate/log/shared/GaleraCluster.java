@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 
-/** Three members from Debian's mariadb-server, galera-4 and rsync, on loopback. */
+/** A local three-member Galera cluster. Requires the Debian packages mariadb-server, galera-4 and rsync. */
 final class GaleraCluster implements AutoCloseable {
 
     private static final Path SERVER = Path.of("/usr/sbin/mariadbd");
@@ -103,7 +103,7 @@ final class GaleraCluster implements AutoCloseable {
         return folder.resolve("data" + member).toString();
     }
 
-    /** The state transfer by rsync does not work as root. */
+    /** Runs the command as the mysql user if the test runs as root, because rsync state transfer fails as root. */
     private Process launch(int member, String... command) throws IOException {
         List<String> all = new ArrayList<>();
         if (System.getProperty("user.name").equals("root")) {

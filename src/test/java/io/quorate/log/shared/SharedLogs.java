@@ -29,6 +29,7 @@ public final class SharedLogs implements AutoCloseable {
 
     final String schema = newSchemaName();
     final List<SharedLog> nodes = new CopyOnWriteArrayList<>();
+    /** One entry for each time that a node reloaded its state because the backend had lost committed entries. */
     final List<SharedLog.Rewind> rewinds = new CopyOnWriteArrayList<>();
 
     SharedLogs(Consumer<String> executeAsRoot) {

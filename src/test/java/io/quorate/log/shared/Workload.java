@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
-/** Writes distinct keys through every node, and watches for two leaders. */
+/** Writes distinct keys through every node, and checks that there are never two leaders at once. */
 final class Workload implements AutoCloseable {
 
     private final SharedLogs logs;
@@ -83,7 +83,7 @@ final class Workload implements AutoCloseable {
         waitUntil(() -> acknowledged.size() >= before + 20);
     }
 
-    /** Ends the load. All nodes must be able to reach the backend. */
+    /** Stops the workload and checks the stored keys. All nodes must be able to reach the backend. */
     void assertNothingLost() {
         awaitProgress();
         close();

@@ -109,7 +109,7 @@ class GtidSetServerIT {
                         new Pair(fullRange.toUpperCase(Locale.ROOT), " , " + fullRange + " ,")));
     }
 
-    /** One statement computes the canonical left set, subset test, difference, intersection and union for all pairs. */
+    /** For each pair, the server normalizes the left set and computes containment, difference, intersection and union. */
     private void compare(Connection connection, List<Pair> pairs) throws SQLException {
         String rows = String.join(" UNION ALL ", Collections.nCopies(pairs.size(), "SELECT ? AS n, ? AS a, ? AS b"));
         String sql = "SELECT a, b, GTID_SUBTRACT(a, ''), GTID_SUBSET(b, a), GTID_SUBTRACT(a, b),"

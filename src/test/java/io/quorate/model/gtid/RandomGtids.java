@@ -8,13 +8,13 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Random sets over few UUIDs, tags and numbers, so that overlaps, gaps and touching intervals are common. */
+/** Generates GTID sets from only a few UUIDs, tags and numbers, so that overlaps, gaps and adjacency are common. */
 final class RandomGtids {
 
     private static final List<UUID> UUIDS = List.of(
             UUID.fromString("230ea8ea-81e3-11e4-972a-e25ec4bd140a"),
             UUID.fromString("230ea8ea-81e3-11e4-972a-e25ec4bd140b"),
-            // Sorts last as unsigned bytes, first as signed numbers.
+            // This UUID sorts last when compared as unsigned bytes, but first when compared as signed numbers.
             UUID.fromString("f16d193c-70e5-11e5-adb2-ecf4bb2262ff"));
     private static final int MAX_SEQUENCE = 24;
 

@@ -18,7 +18,7 @@ import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The test servers lack these plugins, so a fake server sends the authentication switch request. */
+/** Tests logins that need an unsupported authentication plugin. A fake server requests it, as no test server has it. */
 class UnsupportedAuthenticationTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

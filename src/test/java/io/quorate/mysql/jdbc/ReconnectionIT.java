@@ -75,7 +75,7 @@ class ReconnectionIT {
         }
     }
 
-    /** Only MySQL records which account set a variable. */
+    /** Runs only on MySQL, because MariaDB does not record which account set a variable. */
     @Test
     void restoresANetTimeoutThatACrashedNodeLeftLowered() throws Exception {
         try (SandboxTopology servers = start(ServerDistribution.MYSQL_8_0)) {
@@ -115,8 +115,8 @@ class ReconnectionIT {
     }
 
     /**
-     * With the default of 60 s, the I/O thread would report no error for a minute, and MariaDB could not stop it
-     * meanwhile.
+     * With the default {@code slave_net_timeout} of 60 s, the I/O thread would report no error for a minute, and
+     * MariaDB could not stop the thread during that time.
      */
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_0", "MARIADB_11_4"})

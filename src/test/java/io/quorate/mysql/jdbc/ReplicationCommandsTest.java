@@ -99,7 +99,7 @@ class ReplicationCommandsTest {
         assertThatThrownBy(() -> commands.setSemiSyncEnabled(session, ServerProfile::semiSyncReplicaVariable, true))
                 .isInstanceOfSatisfying(
                         SQLException.class, e -> assertThat(e.getErrorCode()).isEqualTo(1193))
-                .hasMessageEndingWith("INSTALL PLUGIN rpl_semi_sync_replica SONAME \"semisync_replica.so\" loads it");
+                .hasMessageEndingWith("INSTALL PLUGIN rpl_semi_sync_replica SONAME \"semisync_replica.so\"");
     }
 
     @Test

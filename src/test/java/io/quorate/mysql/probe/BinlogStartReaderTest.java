@@ -37,7 +37,7 @@ class BinlogStartReaderTest {
         }
     };
 
-    /** Returns the file whose start the reader reports. */
+    /** Simulates one probe and returns the file name of the {@link BinlogStart} that the reader reports. */
     private Optional<String> probe(String currentFile, boolean isReadOnlyReplica) throws SQLException {
         Map<ProbeQuery, List<Row>> results = Map.of(
                 ProbeQuery.VARIABLES, List.of(Row.of("read_only", isReadOnlyReplica ? "ON" : "OFF")),

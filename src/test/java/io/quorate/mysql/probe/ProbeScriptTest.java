@@ -60,7 +60,7 @@ class ProbeScriptTest {
 
         session.sent.clear();
         assertThat(script.run(session).errors()).containsOnlyKeys(query.description());
-        assertThat(session.sent).as("the batch, then the failed statement").hasSize(2);
+        assertThat(session.sent).as("the failed statement is retried separately, after the batch").hasSize(2);
 
         session.answers(statement, Row.of("value", "1"));
         ProbeRows recovered = script.run(session);

@@ -42,7 +42,7 @@ class HostnameResolverTest {
         public String canonicalName(String host, Duration timeout) throws IOException {
             lookups++;
             if (timesOut) {
-                throw new SocketTimeoutException("silent");
+                throw new SocketTimeoutException("the DNS lookup timed out");
             }
             String name = canonical.get(host);
             if (name == null) {

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Identification of a replica's source, whichever name the replica uses for it. */
+/** Tests that a replica's source is identified regardless of the host name that the replica uses for it. */
 class KnownPeersTest {
 
     private static final InstanceKey DB1 = new InstanceKey("db1", 3306);

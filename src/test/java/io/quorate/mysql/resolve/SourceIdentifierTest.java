@@ -25,7 +25,7 @@ class SourceIdentifierTest {
             address -> {
                 queries++;
                 if (timesOut) {
-                    ProbeFailure failure = new ProbeFailure(ProbeFailure.Kind.TIMEOUT, "silence", false);
+                    ProbeFailure failure = new ProbeFailure(ProbeFailure.Kind.TIMEOUT, "timed out", false);
                     throw new ServerException(failure, 0, new IllegalStateException());
                 }
                 return reportedKey;

@@ -62,7 +62,7 @@ class CloneRunnerTest {
         cloning.failure = Optional.of(failure(1227));
         scriptedStatuses.addAll(List.of(PREVIOUS_CLONE_STATUS, PREVIOUS_CLONE_STATUS));
         assertThat(runClone(Duration.ofMinutes(1)))
-                .contains("error 1227; GRANT it to the topology account on that server");
+                .contains("error 1227; GRANT that privilege to the topology account on that server");
     }
 
     @Test

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** {@code gtid_executed} is replaced, and can be restored after a failure at any point. */
+/** Tests replacing {@code gtid_executed}, and restoring it after a failure at any point. */
 class HistoryResetTest {
 
     private static final InstanceKey KEY = new InstanceKey("db2", 3306);
@@ -154,7 +154,7 @@ class HistoryResetTest {
         @Override
         public void setPurged(GtidSet set) throws ServerException {
             if (setPurgedFailuresLeft-- > 0) {
-                ProbeFailure probeFailure = new ProbeFailure(ProbeFailure.Kind.SERVER_ERROR, "not now", false);
+                ProbeFailure probeFailure = new ProbeFailure(ProbeFailure.Kind.SERVER_ERROR, "injected failure", false);
                 throw new ServerException(probeFailure, 3546, new IllegalStateException("scripted"));
             }
             executed = set;

@@ -11,7 +11,10 @@ import java.util.PriorityQueue;
 import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
 
-/** Tasks on real threads whose time advances only by {@link #sleep}, which returns at once and runs the timers that fall due. */
+/**
+ * Runs tasks on real threads, but with a simulated clock. Only {@link #sleep} advances the clock: it runs the timers
+ * that become due and returns without waiting.
+ */
 public final class ManualTasks implements Tasks {
 
     private record Timer(long dueNanos, Runnable task) {}

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Tests the check that a started replica replicates, with and without new transactions on its source. */
+/** Tests how replication is verified after a replica starts, with and without new transactions on its source. */
 class ReplicationStartCheckTest {
 
     private static final InstanceKey REPLICA = Topologies.key("db2");

@@ -84,7 +84,7 @@ class CorrelationTest {
         target.file("d.000002", row(2), pseudoGtid(2), row(3));
         assertThat(correlate(false))
                 .contains("the binary logs of db3:3306 lack 'drop view `m`.`asc:0001`', the last Pseudo-GTID entry"
-                        + " of db2:3306: it is behind, has purged it, or never had it");
+                        + " of db2:3306: the target is lagging, has purged the entry, or never received it");
     }
 
     @Test

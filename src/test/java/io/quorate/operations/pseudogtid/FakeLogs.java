@@ -23,14 +23,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * In-memory binary and relay logs with ten-byte events. Like the strictest real server, it refuses a position where no
- * event starts.
+ * In-memory binary and relay logs with ten-byte events. Like the strictest real servers, this fake rejects a read
+ * from a position where no event starts.
  */
 final class FakeLogs implements LogServer, EmptyLogs {
 
     private final Map<String, List<BinlogEvent>> binaryLogFiles = new TreeMap<>();
     private final Map<String, List<BinlogEvent>> relayLogFiles = new TreeMap<>();
-    private boolean replicates;
+    private boolean isReplicating;
     private BinlogCoordinates executed = BinlogCoordinates.NONE;
     int reads;
 
@@ -69,7 +69,7 @@ final class FakeLogs implements LogServer, EmptyLogs {
     }
 
     FakeLogs replicates(boolean isReplicating) {
-        replicates = isReplicating;
+        this.isReplicating = isReplicating;
         return this;
     }
 
@@ -110,9 +110,9 @@ final class FakeLogs implements LogServer, EmptyLogs {
 
     @Override
     public ReplicationStatus status() {
-        ThreadState sql = replicates ? ThreadState.RUNNING : ThreadState.STOPPED;
+        ThreadState sql = isReplicating ? ThreadState.RUNNING : ThreadState.STOPPED;
         return new ReplicationStatus(
-                executed.isEmpty() && !replicates ? List.of() : List.of(channel(sql)), Optional.empty(), true, true);
+                executed.isEmpty() && !isReplicating ? List.of() : List.of(channel(sql)), Optional.empty(), true, true);
     }
 
     private ReplicationChannel channel(ThreadState sql) {

@@ -30,7 +30,7 @@ class BinlogPurgeTest {
     @Test
     void refusesAndListsTheHostsIfAnUnknownClientReadsTheBinlog() throws ServerException {
         assertThat(purge("bin.000002", OptionalInt.of(1)))
-                .contains("2 read its binary log, 1 of them are known replicas; the readers' hosts: [db2, backup]");
+                .contains("2 connection(s) read its binary log, but it has only 1 known replica(s); the readers' hosts: [db2, backup]");
         assertThat(logs.files).hasSize(3);
         assertThat(purge("bin.000002", OptionalInt.empty())).isEmpty();
     }

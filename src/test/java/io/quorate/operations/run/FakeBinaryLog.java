@@ -2,7 +2,7 @@ package io.quorate.operations.run;
 
 import io.quorate.mysql.sql.ServerException;
 
-/** The binary log of a {@link FakeServer}, which records writes as calls and stores no events. */
+/** The binary log of a {@link FakeServer}. It stores no events; each write is only added to the server's call list. */
 record FakeBinaryLog(FakeServer server) implements EmptyLogs {
 
     @Override

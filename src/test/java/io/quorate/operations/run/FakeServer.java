@@ -25,7 +25,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * A small model of one server: its executed and received GTIDs, its source and its read-only state. Replication catches
- * up at each status query, unless the applier is paused. Faults are set up in advance, by the name of a call.
+ * up at each status query, unless the applier is paused. Tests inject faults in advance, by gateway call name.
  */
 public final class FakeServer {
 
@@ -43,7 +43,7 @@ public final class FakeServer {
     final InstanceKey key;
     private final Instance instance;
     private final List<String> calls = new ArrayList<>();
-    private final Map<String, Runnable> before = new HashMap<>();
+    private final Map<String, Runnable> actionsByCall = new HashMap<>();
     private final Map<String, ServerException> failuresByCall = new HashMap<>();
     private final CountDownLatch closed = new CountDownLatch(1);
     private Optional<GtidSet> executed;
@@ -117,7 +117,7 @@ public final class FakeServer {
 
     /** Runs the action once, before the next call of this name. */
     public synchronized void before(String call, Runnable action) {
-        before.put(call, action);
+        actionsByCall.put(call, action);
     }
 
     /** Makes the next call with this name hang until the connection is closed, and then time out. */
@@ -137,7 +137,10 @@ public final class FakeServer {
         isApplierPaused = true;
     }
 
-    /** Until {@link #unblock}, the SQL thread is blocked. Depending on the cause, it applies nothing, cannot be stopped, or both. */
+    /**
+     * Blocks the SQL thread until {@link #unblock} is called. Depending on the cause, the thread applies nothing,
+     * cannot be stopped, or both.
+     */
     public synchronized void block(Blockage cause) {
         blockage = Optional.of(cause);
         isApplierPaused = cause != Blockage.BACKUP_LOCK;
@@ -187,7 +190,7 @@ public final class FakeServer {
         }
     }
 
-    /** MySQL changes host and port while only the SQL thread runs, and keeps the relay logs. */
+    /** Models MySQL, which keeps the relay logs if the source is changed while only the SQL thread is running. */
     synchronized boolean changeSourceKeepingRelayLogs(InstanceKey to) {
         boolean isPossible =
                 isSqlThreadRunning && !isIoThreadRunning && !instance.version().isMariaDb();
@@ -286,7 +289,7 @@ public final class FakeServer {
         channelName = Optional.of(name);
     }
 
-    /** The channel to use if this server becomes a replica. */
+    /** Sets the channel to use if this server has none and later becomes a replica. */
     synchronized void setDefaultChannelTemplate(ReplicationChannel other) {
         channelTemplate = channelTemplate.or(() -> Optional.of(other));
     }
@@ -298,7 +301,7 @@ public final class FakeServer {
         Runnable action;
         synchronized (this) {
             calls.add(call);
-            action = before.remove(nameOf(call));
+            action = actionsByCall.remove(nameOf(call));
         }
         if (action != null) {
             action.run();
@@ -404,7 +407,7 @@ public final class FakeServer {
 
     synchronized void changeSource(InstanceKey to, Optional<BinlogCoordinates> from) {
         if (isIoThreadRunning || isSqlThreadRunning) {
-            throw new IllegalStateException(key + " changes its source while it replicates");
+            throw new IllegalStateException(key + " cannot change its source while replication is running");
         }
         source = Optional.of(to);
         executedCoordinates = from;
@@ -413,7 +416,7 @@ public final class FakeServer {
 
     synchronized void reset() {
         if (isIoThreadRunning || isSqlThreadRunning) {
-            throw new IllegalStateException(key + " is reset while it replicates");
+            throw new IllegalStateException(key + " cannot reset replication while it is running");
         }
         source = Optional.empty();
         received = Optional.empty();

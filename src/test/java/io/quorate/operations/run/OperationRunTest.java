@@ -204,7 +204,7 @@ class OperationRunTest {
                 .singleElement()
                 .asString()
                 .contains("replicate from db3:3306, by GTID: failed after")
-                .contains("then: stop replication, start replication");
+                .contains("rollback: stop replication, start replication");
         assertThat(servers.server("db2").isReplicating()).isTrue();
         assertThat(servers.server("db2").source()).contains(key("db1"));
     }
@@ -253,7 +253,7 @@ class OperationRunTest {
         servers.server("db2").setThreadsRunning(true, true, false);
         OperationRequest applyRequest = new OperationRequest(relocation, "ann", false, Optional.of(preview.planId()));
         assertThat(refusal(applyRequest))
-                .startsWith("the topology has changed since plan " + preview.planId() + " was shown: it was: ")
+                .startsWith("the topology has changed since plan " + preview.planId() + " was shown: previously: ")
                 .contains("threads STOPPED and STOPPED");
         servers.server("db2").setThreadsRunning(true, true, true);
         assertThat(((OperationReport.Ended) run(applyRequest)).isDone()).isTrue();
@@ -278,7 +278,7 @@ class OperationRunTest {
                         run(new OperationRequest(relocation, "ann", true, Optional.empty())))
                 .preview();
         assertThat(preview.risks())
-                .containsExactly("db2:3306 is in maintenance, by bob: disk check; the operation is refused until"
+                .containsExactly("db2:3306 is in maintenance, started by bob: disk check; the operation is refused until"
                         + " that has finished");
     }
 

@@ -37,7 +37,7 @@ class PrimaryPublisherTest {
                 .orElseThrow();
     }
 
-    /** Otherwise external stores would learn of a failover a minute late if the leader that ran it dies. */
+    /** Otherwise, if a leader dies after a failover, external stores would learn of that failover a minute late. */
     @Test
     void aNewLeaderPublishesAsSoonAsItIsConfirmed() throws IOException {
         log.setLeadership(Leadership.NONE);

@@ -35,8 +35,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests a follower's own and received snapshots while its disk is slow. The test plays the disk, the leader and the
- * applier.
+ * Tests how a follower with a slow disk stores the snapshots that it takes or receives. The test simulates the disk,
+ * the leader and the applier.
  */
 class CoreDriverSnapshotTest {
 

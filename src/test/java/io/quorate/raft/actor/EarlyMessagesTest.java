@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A restarted node listens before its actors exist, and its peers send to it immediately. A minute later, Akka's
- * actor-ref compression can advertise a code for the actor that was missing. The node would then lose all messages from
- * those peers.
+ * actor-ref compression can give the peers a compression ID that still refers to the missing actor. The node would then
+ * lose all messages from those peers.
  */
 class EarlyMessagesTest {
 
@@ -84,10 +84,10 @@ class EarlyMessagesTest {
                 .withFallback(AkkaSettings.of(settings))
                 .withFallback(ConfigFactory.load());
         return ActorSystem.create(
-                Behaviors.receive((context, open) -> {
+                Behaviors.receive((context, command) -> {
                     context.spawn(
                             Behaviors.setup(raft -> {
-                                open.transport().complete(ArteryTransport.start(raft));
+                                command.transport().complete(ArteryTransport.start(raft));
                                 return Behaviors.empty();
                             }),
                             RaftNode.NAME);
@@ -127,6 +127,6 @@ class EarlyMessagesTest {
                         1,
                         sent.incrementAndGet(),
                         System.nanoTime()),
-                new Payload.Refused("none", "a message like others"));
+                new Payload.Refused("none", "arbitrary test message"));
     }
 }

@@ -96,11 +96,11 @@ final class InProcessNodes implements AutoCloseable {
         return ArteryTransport.start(context);
     }
 
-    /** Waits until every node can vote: before that, there may be no majority without the first leader. */
+    /** Starts all nodes and waits until each can vote. Until then, a majority may depend on the first leader. */
     void startAll() {
         addresses.forEach(this::start);
         waitUntil(
-                "every node knows all incarnations",
+                "every node knows the incarnation of every member",
                 () -> all().stream()
                         .allMatch(node -> node.raft()
                                 .flatMap(raft -> raft.configuration())
@@ -145,7 +145,7 @@ final class InProcessNodes implements AutoCloseable {
     /** Waits for a leader that holds a lease. */
     RaftNode<List<String>> leader() {
         List<RaftNode<List<String>>> leaders = new ArrayList<>();
-        waitUntil("a leader", () -> {
+        waitUntil("a leader is elected", () -> {
             all().stream().filter(RaftNode::leadsNow).findFirst().ifPresent(leaders::add);
             return !leaders.isEmpty();
         });
@@ -200,7 +200,7 @@ final class InProcessNodes implements AutoCloseable {
         try {
             return stage.toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (InterruptedException | TimeoutException e) {
-            throw new AssertionError("no answer: " + e, e);
+            throw new AssertionError("the request did not complete: " + e, e);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof RuntimeException known) {
                 throw known;
@@ -213,7 +213,7 @@ final class InProcessNodes implements AutoCloseable {
         long end = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - end > 0) {
-                throw new AssertionError("waited " + TIMEOUT + " without success for: " + what);
+                throw new AssertionError("timed out after " + TIMEOUT + " while waiting until: " + what);
             }
             LockSupport.parkNanos(5_000_000);
         }

@@ -29,7 +29,7 @@ class LargeSnapshotIT {
             for (int i = 0; i < WORDS; i++) {
                 InProcessNodes.propose(leader, WORD);
             }
-            // On a busy machine, storing 100 MB outlasts the deadline of the answer; the snapshot is still taken.
+            // On a busy machine, this request times out while 100 MB are stored, but the snapshot is still taken.
             var unused = leader.snapshot();
             InProcessNodes.waitUntil(
                     "the leader has compacted its log",
@@ -51,7 +51,7 @@ class LargeSnapshotIT {
             assertThat(smallProposals)
                     .as("proposals completed during the snapshot transfer")
                     .isGreaterThan(20);
-            assertThat(leader.leaderInfo().term()).as("no election").isEqualTo(term);
+            assertThat(leader.leaderInfo().term()).as("the term is unchanged, so no election took place").isEqualTo(term);
         }
     }
 

@@ -9,18 +9,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/** Cuts links between nodes, one direction at a time, in front of the real transport. */
+/** Wraps the real transport and drops the messages on selected links. Each direction is cut separately. */
 final class LinkFaults {
 
     private record Link(String from, String to) {}
 
-    private final Set<Link> cut = ConcurrentHashMap.newKeySet();
+    private final Set<Link> cutLinks = ConcurrentHashMap.newKeySet();
     private final Set<String> isolated = ConcurrentHashMap.newKeySet();
 
     private final AtomicBoolean isolatesFirstLeader = new AtomicBoolean();
 
     void cut(String from, String to) {
-        cut.add(new Link(from, to));
+        cutLinks.add(new Link(from, to));
     }
 
     void isolate(String address) {
@@ -37,7 +37,7 @@ final class LinkFaults {
     }
 
     void heal() {
-        cut.clear();
+        cutLinks.clear();
         isolated.clear();
     }
 
@@ -50,7 +50,7 @@ final class LinkFaults {
                         && isolatesFirstLeader.compareAndSet(true, false)) {
                     isolate(self);
                 }
-                if (!cut.contains(new Link(self, address)) && !isolated.contains(self) && !isolated.contains(address)) {
+                if (!cutLinks.contains(new Link(self, address)) && !isolated.contains(self) && !isolated.contains(address)) {
                     real.send(address, message);
                 }
             }

@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tests which messages a member accepts when they carry another cluster ID or none. Its own bootstrap may never have
- * been committed.
+ * Tests which messages a member accepts when they carry another cluster ID or none. The member's own bootstrap entry
+ * may never have been committed. A voter is "bound" if the configuration records its incarnation.
  */
 class PeerRouterTest {
 
@@ -164,7 +164,7 @@ class PeerRouterTest {
         assertThat(advertisedClusterId()).contains(OTHER_CLUSTER);
     }
 
-    /** A listed node that requests votes with an unknown incarnation is about to be admitted, so it is not logged. */
+    /** A node in the node list is about to be admitted, so its unknown incarnation is not logged. */
     @Test
     void onlyAnUnlistedNodeIsLoggedAsUnknown() {
         Logger logger = (Logger) LoggerFactory.getLogger(PeerRouter.class);

@@ -113,7 +113,7 @@ class RaftActorTest {
                 new RaftActor.Inbound(wireMessage(new Payload.Hello(true, false, List.of(), Map.of()))),
                 new RaftActor.FromLogWriter(new LogWriter.Written(0)),
                 new RaftActor.FromSnapshotWriter(new SnapshotWriter.NotStored(SNAPSHOT, "the disk is full")),
-                new RaftActor.FromSnapshotLoader(new SnapshotLoader.NotLoaded(7, "it is not there")),
+                new RaftActor.FromSnapshotLoader(new SnapshotLoader.NotLoaded(7, "the snapshot does not exist")),
                 new RaftActor.FromApplier(new Applier.AppliedTo(0)),
                 new RaftActor.ChildStopped("applier"),
                 RaftActor.Tick.INSTANCE,
@@ -198,16 +198,16 @@ class RaftActorTest {
         }
     }
 
-    private static Stream<RaftActor.Command> ends() {
+    private static Stream<RaftActor.Command> fatalEvents() {
         return Stream.of(
                 new RaftActor.FromLogWriter(new LogWriter.Failed("the log writer: the disk is full")),
                 new RaftActor.FromLogWriter(new LogWriter.Recovered(INCARNATION, DurableState.EMPTY, Optional.empty())),
-                new RaftActor.FromApplier(new Applier.Failed("the log writer wrote what cannot be applied")),
+                new RaftActor.FromApplier(new Applier.Failed("an entry from the log writer cannot be applied")),
                 new RaftActor.ChildStopped("log writer"));
     }
 
     @ParameterizedTest
-    @MethodSource("ends")
+    @MethodSource("fatalEvents")
     void anUnrecoverableFailureStopsTheNodeWithAReason(RaftActor.Command fatalEvent) {
         CompletableFuture<Long> snapshot = new CompletableFuture<>();
         actor.run(new RaftActor.TakeSnapshot(snapshot));

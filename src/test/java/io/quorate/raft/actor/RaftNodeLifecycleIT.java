@@ -76,8 +76,8 @@ class RaftNodeLifecycleIT {
     }
 
     /**
-     * The isolated node had heard from only one of the other two at its bootstrap. The remaining node becomes the
-     * leader.
+     * When it bootstrapped, the isolated node had contact with only one of the other two nodes. The node that it never
+     * had contact with becomes the leader.
      */
     @Test
     void aNodeIsolatedDuringBootstrapJoinsALeaderThatItNeverHeardFrom() {
@@ -288,11 +288,11 @@ class RaftNodeLifecycleIT {
                     Suffrage.LEARNER,
                     0,
                     new TreeMap<>(Map.of(RaftNodeSettings.ADDRESS, second)));
-            change(first, new MembershipChange.AddLearner(learner));
+            changeMembership(first, new MembershipChange.AddLearner(learner));
             InProcessNodes.waitUntil("the node is a voter", () -> isVoter(nodes, second));
             assertThat(joiner.state()).containsExactly("one");
             nodes.transferLeadershipTo(joiner);
-            change(joiner, new MembershipChange.Remove(first.settings().node()));
+            changeMembership(joiner, new MembershipChange.Remove(first.settings().node()));
             assertThat(InProcessNodes.propose(joiner, "two")).isEqualTo("2");
         }
     }
@@ -304,7 +304,7 @@ class RaftNodeLifecycleIT {
             RaftNode<List<String>> leader = nodes.leader();
             RaftNode<List<String>> removed = nodes.follower();
             String address = removed.settings().address();
-            change(leader, new MembershipChange.Remove(removed.settings().node()));
+            changeMembership(leader, new MembershipChange.Remove(removed.settings().node()));
             InProcessNodes.waitUntil(
                     "the node learns of its removal", () -> removed.removed().isPresent());
             assertThat(removed.removed().orElseThrow())
@@ -318,8 +318,7 @@ class RaftNodeLifecycleIT {
                     .hasMessage(removed.removed().orElseThrow());
             assertThat(InProcessNodes.propose(leader, "one")).isEqualTo("1");
 
-            change(
-                    leader,
+            changeMembership(leader,
                     new MembershipChange.AddLearner(new Member(
                             new NodeId(address),
                             Optional.empty(),
@@ -348,14 +347,13 @@ class RaftNodeLifecycleIT {
         }
     }
 
-    /** Such an address is now refused, but Raft logs of earlier versions may contain one. */
+    /** An invalid address is now refused, but Raft logs of earlier versions may contain one. */
     @Test
     void aMemberWithAnInvalidAddressDoesNotPreventStartup() {
         try (InProcessNodes nodes = new InProcessNodes(folder, 1)) {
             String address = nodes.addresses().get(0);
             nodes.start(address, RaftNodeSettings::withAkkaCluster);
-            change(
-                    nodes.leader(),
+            changeMembership(nodes.leader(),
                     new MembershipChange.AddLearner(new Member(
                             new NodeId("odd"),
                             Optional.empty(),
@@ -437,7 +435,7 @@ class RaftNodeLifecycleIT {
         }
     }
 
-    private static void change(RaftNode<List<String>> node, MembershipChange change) {
+    private static void changeMembership(RaftNode<List<String>> node, MembershipChange change) {
         InProcessNodes.retryWhileNotProposed(() -> Optional.ofNullable(InProcessNodes.get(node.change(change))));
     }
 

@@ -15,7 +15,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A stopped node's journal is copied, and put back after the node has acknowledged more entries. */
+/** A stopped node's journal is backed up, and the backup is restored after the node has acknowledged more entries. */
 class RolledBackStoreIT {
 
     private static final List<String> KEYS =

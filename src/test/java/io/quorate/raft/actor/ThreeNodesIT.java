@@ -172,7 +172,7 @@ class ThreeNodesIT {
                 assertThat(InProcessNodes.propose(leader, "two")).isEqualTo("2");
                 assertThat(InProcessNodes.get(leader.failed()))
                         .contains("cannot be written")
-                        .contains("another program keeps the file locked");
+                        .contains("another program has locked the file");
                 assertThat(leader.leadsNow()).isFalse();
                 statement.execute("ROLLBACK");
             }

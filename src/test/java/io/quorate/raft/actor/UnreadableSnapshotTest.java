@@ -12,7 +12,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node whose newest snapshot is damaged. */
+/** Tests how a node starts when its newest snapshot is damaged. */
 class UnreadableSnapshotTest {
 
     private static final int WORDS = 30;
@@ -113,7 +113,7 @@ class UnreadableSnapshotTest {
             InProcessNodes.waitUntil(
                     "the log is compacted past the previous snapshot",
                     () -> originalNode.raft().orElseThrow().log().firstIndex() > WORDS * 2 / 3 + 3);
-            InProcessNodes.propose(originalNode, "written after that");
+            InProcessNodes.propose(originalNode, "written after the compaction");
             nodes.stop(address);
             corruptSnapshots(nodes, NEWEST);
 

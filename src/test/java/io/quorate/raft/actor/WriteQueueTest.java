@@ -19,27 +19,27 @@ class WriteQueueTest {
 
     @Test
     void aMessageIsReleasedOnlyAfterItsWriteIsDurable() {
-        queue.add(step(1, List.of(term(1)), List.of(VOTE)));
-        assertThat(queue.next(0)).contains(new WriteQueue.Batch(1, List.of(term(1))));
+        queue.add(step(1, List.of(termWrite(1)), List.of(VOTE)));
+        assertThat(queue.next(0)).contains(new WriteQueue.Batch(1, List.of(termWrite(1))));
         assertThat(queue.released()).isEmpty();
         assertThat(queue.written(1)).containsExactly(VOTE);
     }
 
     @Test
     void writesQueuedDuringAWriteFormTheNextBatch() {
-        queue.add(step(1, List.of(term(1)), List.of()));
+        queue.add(step(1, List.of(termWrite(1)), List.of()));
         assertThat(queue.next(0)).isPresent();
-        queue.add(step(2, List.of(term(2)), List.of(VOTE)));
-        queue.add(step(3, List.of(term(3)), List.of()));
-        assertThat(queue.next(0)).as("one batch at a time").isEmpty();
+        queue.add(step(2, List.of(termWrite(2)), List.of(VOTE)));
+        queue.add(step(3, List.of(termWrite(3)), List.of()));
+        assertThat(queue.next(0)).as("only one batch is written at a time").isEmpty();
         assertThat(queue.written(1)).as("the vote depends on the second write").isEmpty();
-        assertThat(queue.next(0)).contains(new WriteQueue.Batch(3, List.of(term(2), term(3))));
+        assertThat(queue.next(0)).contains(new WriteQueue.Batch(3, List.of(termWrite(2), termWrite(3))));
         assertThat(queue.written(3)).containsExactly(VOTE);
     }
 
     @Test
     void aMessageWithoutAWriteWaitsForEarlierWrites() {
-        queue.add(step(1, List.of(term(1)), List.of()));
+        queue.add(step(1, List.of(termWrite(1)), List.of()));
         assertThat(queue.next(0)).isPresent();
         queue.add(step(2, List.of(), List.of(VOTE)));
         assertThat(queue.written(1)).isEmpty();
@@ -50,7 +50,7 @@ class WriteQueueTest {
     @Test
     void aWriteThatTakesTooLongIsReportedAsHung() {
         long startNanos = Long.MAX_VALUE - 5;
-        queue.add(step(1, List.of(term(1)), List.of()));
+        queue.add(step(1, List.of(termWrite(1)), List.of()));
         assertThat(hangsAfterTicks(200, startNanos + 20_000_000_000L))
                 .as("nothing is being written")
                 .isFalse();
@@ -63,7 +63,7 @@ class WriteQueueTest {
 
     @Test
     void aProcessPauseIsNotReportedAsAHungWrite() {
-        queue.add(step(1, List.of(term(1)), List.of()));
+        queue.add(step(1, List.of(termWrite(1)), List.of()));
         assertThat(queue.next(0)).isPresent();
         assertThat(hangsAfterTicks(99, 30_000_000_000L)).isFalse();
         assertThat(queue.isHung(30_000_000_000L)).isTrue();
@@ -77,7 +77,7 @@ class WriteQueueTest {
         return hangs;
     }
 
-    private static Write term(long term) {
+    private static Write termWrite(long term) {
         return new Write.HardState(term, Optional.empty());
     }
 

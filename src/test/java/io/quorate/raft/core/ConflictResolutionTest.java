@@ -19,14 +19,14 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class ConflictResolutionTest {
 
-    @ParameterizedTest(name = "leader {0}, follower {1}: at most {2} refusals")
+    @ParameterizedTest(name = "leader {0}, follower {1}: at most {2} rejections")
     @CsvSource({
-        "1 1 1 4 4 5 5 6 6 6, 1 1 1 4 4 5 5 6 6,               1", // figure 7, a: one missing
-        "1 1 1 4 4 5 5 6 6 6, 1 1 1 4,                         1", // b: many missing
+        "1 1 1 4 4 5 5 6 6 6, 1 1 1 4 4 5 5 6 6,               1", // figure 7, a: one entry missing
+        "1 1 1 4 4 5 5 6 6 6, 1 1 1 4,                         1", // b: many entries missing
         "1 1 1 4 4 5 5 6 6 6, 1 1 1 4 4 5 5 6 6 6 6,           0", // c: one extra entry
         "1 1 1 4 4 5 5 6 6 6, 1 1 1 4 4 5 5 6 6 6 7 7,         0", // d: two extra entries of another term
         "1 1 1 4 4 5 5 6 6 6, 1 1 1 4 4 4 4,                   2", // e: missing and extra entries
-        "1 1 1 4 4 5 5 6 6 6, 1 1 1 2 2 2 3 3 3 3 3,           2", // f: uncommitted terms of its own
+        "1 1 1 4 4 5 5 6 6 6, 1 1 1 2 2 2 3 3 3 3 3,           2", // f: uncommitted entries of other terms
         "1 5 5 5 5 5 5 5 5 5, 1 4 4 4 4 4 4 4 4 4,             2",
         "1 2 3 4 5 6 7 8 9 9, 1 1 1 1 1 1 1 1 1 1,             2",
         "1 7,                 1 2 3 4 5 6,                     2"
@@ -55,7 +55,7 @@ class ConflictResolutionTest {
                         && !response.accepted()
                         && response.term() == currentLeader.state.term())
                 .count();
-        assertThat(refused).as("refusals").isLessThanOrEqualTo(refusals);
+        assertThat(refused).as("rejected append requests").isLessThanOrEqualTo(refusals);
     }
 
     private static DurableState inTermTen(long... terms) {

@@ -102,7 +102,7 @@ class FlowTest {
         Output output = cluster.step("a", batch(5000));
         assertThat(output.proposed().get(4095)).isInstanceOf(Output.Proposed.Appended.class);
         assertThat(output.proposed().get(4096))
-                .isEqualTo(new Output.Proposed.Refused(4096, "4096 commands are waiting already", Optional.empty()));
+                .isEqualTo(new Output.Proposed.Refused(4096, "4096 commands are already waiting", Optional.empty()));
     }
 
     @Test

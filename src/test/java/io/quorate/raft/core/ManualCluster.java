@@ -124,7 +124,7 @@ final class ManualCluster {
         return node;
     }
 
-    /** Starts a node from the given disk state, one election timeout in the past so that it may vote. */
+    /** Starts a node from the given disk state. The start is backdated by one election timeout, so the node may vote. */
     ManualNode start(String name, DurableState disk) {
         ManualNode node = start(name);
         node.disk = disk;
@@ -162,7 +162,7 @@ final class ManualCluster {
     ManualNode node(String name) {
         ManualNode node = nodes.get(id(name));
         if (node == null) {
-            throw new AssertionError("no node " + name);
+            throw new AssertionError("the cluster has no node named " + name);
         }
         return node;
     }
@@ -254,7 +254,7 @@ final class ManualCluster {
         }
         ManualNode currentLeader = elect();
         if (!currentLeader.id.equals(id(name))) {
-            throw new AssertionError(currentLeader.id + " leads, not " + name);
+            throw new AssertionError(currentLeader.id + " is the leader, but the test expected " + name);
         }
         return currentLeader;
     }

@@ -51,7 +51,7 @@ class RaftPaperLeaseTest {
     @Test
     void aNewLeaderServesReadsOnlyAfterCommittingAnEntryOfItsTerm() {
         cluster.elect();
-        long index = cluster.propose("a", "committed, and only a knows");
+        long index = cluster.propose("a", "only node a knows that this entry is committed");
         cluster.deliverAll();
         cluster.node("a").crash();
         cluster.dropFilter = packet -> packet.message() instanceof AppendRequest request
@@ -160,7 +160,7 @@ class RaftPaperLeaseTest {
         assertThat(leader.state.term()).isEqualTo(1);
     }
 
-    /** The network delayed a request from an earlier term of the same leader, in which its rounds had other numbers. */
+    /** The network delayed a request from the same leader's earlier term, which had different heartbeat round numbers. */
     @Test
     void aResponseToARequestOfAnEarlierTermDoesNotExtendTheLease() {
         ManualNode leader = cluster.elect();

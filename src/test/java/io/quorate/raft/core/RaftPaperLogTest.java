@@ -97,7 +97,7 @@ class RaftPaperLogTest {
         responseTo(append(3, 2, 1, 0));
         assertThatThrownBy(() -> cluster.deliver("a", "c", append(3, 2, 1, 0)))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("c leads the same term as b");
+                .hasMessageContaining("c claims to be the leader in the same term as b");
     }
 
     @Test
@@ -105,9 +105,9 @@ class RaftPaperLogTest {
         ManualNode follower = follower(1, 1);
         responseTo(append(2, 2, 1, 0));
         follower.isDiskStalled = true;
-        int before = cluster.sent.size();
+        int packetsSentBefore = cluster.sent.size();
         cluster.deliver("a", "b", append(2, 2, 1, 0, entry(3, 2)));
-        assertThat(cluster.sent).hasSize(before);
+        assertThat(cluster.sent).hasSize(packetsSentBefore);
         AppendResponse heartbeat = responseTo(append(2, 3, 2, 0));
         assertThat(heartbeat.accepted()).isTrue();
         assertThat(heartbeat.index()).isEqualTo(2);
@@ -140,9 +140,9 @@ class RaftPaperLogTest {
                         leader.incarnation,
                         append(leader.state.term(), 1, 1, 0, leader.state.log().entry(2))));
         assertThat(leader.state.commitIndex()).isLessThan(2);
-        Output before = leader.step(new Input.Received(
+        Output output = leader.step(new Input.Received(
                 id("b"), cluster.node("b").incarnation, new AppendResponse(leader.state.term(), true, 2, 0, 1)));
-        assertThat(before.applyTo()).isEmpty();
+        assertThat(output.applyTo()).isEmpty();
         assertThat(leader.state.commitIndex()).isLessThan(2);
         cluster.deliverAll();
         cluster.run(Duration.ofMillis(300));

@@ -79,7 +79,7 @@ class RaftPaperMembershipTest {
             cluster.run(ManualCluster.TICK);
         }
         cluster.dropFilter = packet -> packet.to().equals(id("d"));
-        cluster.propose("a", "not yet at d");
+        cluster.propose("a", "not yet replicated to d");
         assertThat(cluster.peer("a", "d").match())
                 .isLessThan(cluster.state("a").log().lastIndex());
         cluster.step("a", new Input.ChangeMembership(99, new Promote(id("d"))));
@@ -220,7 +220,7 @@ class RaftPaperMembershipTest {
         cluster.node("c").crash();
         cluster.elect();
         assertThat(change(new Remove(id("b"))))
-                .isEqualTo(new ChangeAnswer.NotYet(1, "afterwards only [a] of 2 voters would be reachable"));
+                .isEqualTo(new ChangeAnswer.NotYet(1, "after the change, only [a] of 2 voters would be reachable"));
         cluster.run(Duration.ofSeconds(2));
         assertThat(refusal(new Remove(id("b")))).contains("only [a] of 2 voters would be reachable");
     }
@@ -262,7 +262,7 @@ class RaftPaperMembershipTest {
         clusterWithUnboundVoter.node("b").crash();
         clusterWithUnboundVoter.run(Duration.ofSeconds(3));
         assertThat(clusterWithUnboundVoter.leader())
-                .as("c does not count towards the majority before it is bound")
+                .as("c does not count towards the majority before its incarnation is recorded")
                 .isEmpty();
         clusterWithUnboundVoter.node("b").restart();
         ManualNode leader = clusterWithUnboundVoter.elect();
@@ -274,7 +274,7 @@ class RaftPaperMembershipTest {
                 .forEach(ManualNode::crash);
         clusterWithUnboundVoter.run(Duration.ofSeconds(2));
         assertThat(clusterWithUnboundVoter.leader())
-                .as("c counts towards the majority after it is bound")
+                .as("c counts towards the majority after its incarnation is recorded")
                 .contains(leader);
     }
 

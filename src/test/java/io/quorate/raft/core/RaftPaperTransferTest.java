@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Tests leadership transfer (Raft thesis §3.10), leader priorities and abstaining. */
+/** Tests leadership transfer (Raft thesis §3.10), leader priorities, and nodes that abstain from leadership. */
 class RaftPaperTransferTest {
 
     private final ManualCluster cluster = ManualCluster.bootstrapped("a", "b", "c");

@@ -15,12 +15,12 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
-/** A node starts from an older copy of its store. */
+/** Tests a node that starts from an older copy of its disk. */
 class RollbackTest {
 
     private final ManualCluster cluster = ManualCluster.bootstrapped("a", "b", "c");
 
-    /** Leader a and follower b commit entries that c lacks; then b gets its earlier disk back. Returns the last index. */
+    /** Commits entries on a and b while c is down, then restores an older copy of b's disk. Returns the last index. */
     private long rollBackBWhileCLags() {
         cluster.elect("a");
         cluster.run(Duration.ofSeconds(1));

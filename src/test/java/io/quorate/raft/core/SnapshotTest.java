@@ -55,7 +55,7 @@ class SnapshotTest {
         assertThat(leader.state.log().firstIndex()).isEqualTo(31 + 1 - 20);
     }
 
-    /** The tail is kept in memory, which thousands of large entries would exhaust. */
+    /** The log tail is kept in memory, so thousands of large entries would exhaust the heap. */
     @Test
     void theTailOfLargeEntriesIsLimitedInBytes() {
         ManualCluster byteLimitedCluster = ManualCluster.bootstrapped(snapshotsAfterBytes(10_000), "a", "b", "c");

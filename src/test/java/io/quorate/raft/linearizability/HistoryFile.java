@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Stores a history with one JSON object per line and operation, so that a partly written file is still useful. */
+/** Stores a history with each operation as one line of JSON, so that a partly written file is still useful. */
 public final class HistoryFile {
 
     private static final ObjectMapper JSON = new ObjectMapper().registerModule(new Jdk8Module());
@@ -52,7 +52,7 @@ public final class HistoryFile {
         try {
             return JSON.readValue(line, Operation.class);
         } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("no operation: " + line, e);
+            throw new IllegalArgumentException("cannot parse the line as an operation: " + line, e);
         }
     }
 }

@@ -36,6 +36,6 @@ class HistoryFileTest {
 
     @Test
     void quotesAMalformedLineInTheError() {
-        assertThatThrownBy(() -> HistoryFile.fromLine("{\"id\":7,")).hasMessageContaining("no operation: {\"id\":7,");
+        assertThatThrownBy(() -> HistoryFile.fromLine("{\"id\":7,")).hasMessageContaining("cannot parse the line as an operation: {\"id\":7,");
     }
 }

@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /**
  * One operation as its client saw it, from the first attempt to the last response. Retries with the same request ID are
- * part of it. The interval is closed, so operations that touch count as concurrent.
+ * part of it. If one operation returns at the instant at which another is called, they count as concurrent.
  *
  * @param id unique in the history
  * @param client the logical client, which runs one operation at a time
@@ -22,7 +22,7 @@ import java.util.Optional;
  * @param applied whether an answered compare-and-set found the expected value; true for all other operations
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
-@JsonPropertyOrder({"id", "client", "node", "op", "key", "value", "expected", "call", "return", "result"})
+@JsonPropertyOrder({"id", "client", "node", "op", "key", "value", "expected", "call", "return", "result", "read"})
 public record Operation(
         long id,
         String client,
@@ -31,10 +31,10 @@ public record Operation(
         String key,
         Optional<String> value,
         Optional<String> expected,
-        long call,
+        @JsonProperty("call") long call,
         @JsonProperty("return") long returned,
         Result result,
-        Optional<String> read,
+        @JsonProperty("read") Optional<String> read,
         boolean applied) {
 
     public enum Kind {
@@ -50,7 +50,7 @@ public record Operation(
 
     /** What the client knows about the outcome. */
     public enum Result {
-        /** Answered. */
+        /** The client received a response. */
         @JsonProperty("ok")
         OK,
         /** The operation had no effect and never will. */

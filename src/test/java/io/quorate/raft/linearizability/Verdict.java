@@ -9,10 +9,10 @@ public sealed interface Verdict {
     record Linearizable(int operations) implements Verdict {}
 
     /**
-     * No order explains the history of one key.
+     * No sequential order of one key's operations produces the recorded results.
      *
      * @param prefix the shortest failing prefix of the key's history, in call order; operations not answered by its end
-     *     count as open
+     *     have an unknown outcome
      */
     record NotLinearizable(String key, List<Operation> prefix) implements Verdict {
         public NotLinearizable {
@@ -21,7 +21,7 @@ public sealed interface Verdict {
 
         @Override
         public String toString() {
-            return "not linearizable: key " + key + ", no order explains these " + prefix.size() + " operations:\n"
+            return "not linearizable: key " + key + ", no sequential order produces the results of these " + prefix.size() + " operations:\n"
                     + prefix.stream().map(operation -> "  " + operation).collect(Collectors.joining("\n"));
         }
     }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Searches for an order of one register's operations that explains all results (Wing and Gong 1993). It uses Lowe's
- * improvement (2017): a pair of linearized operations and resulting value is never visited twice.
+ * improvement (2017): each combination of linearized operations and register value is visited only once.
  *
  * <p>Calls and returns form a doubly linked list in time order. At a call, the search tries to linearize that operation
  * next, unlinks it and restarts from the head. At a return, it has reached an operation that should already be
@@ -31,7 +31,7 @@ final class WingGongSearch {
     private static final class Event {
         private final Operation operation;
         private final int number;
-        /** The return that belongs to this call; null in a return. */
+        /** The return event of this call, or null if this event is itself a return. */
         private final @Nullable Event match;
 
         private @Nullable Event previous;

@@ -53,8 +53,8 @@ final class CommitRules {
                 after.commitIndex() >= before.commitIndex()
                         && after.commitIndex() <= after.log().lastIndex(),
                 "the commit index grows and stays within the log",
-                () -> machine.id() + " commits up to " + after.commitIndex() + " after " + before.commitIndex()
-                        + " with " + after.log());
+                () -> machine.id() + " has commit index " + after.commitIndex() + ", previously " + before.commitIndex()
+                        + ", and " + after.log());
         if (after.commitIndex() > before.commitIndex()) {
             checkCommit(machine, before, after);
         }
@@ -75,7 +75,7 @@ final class CommitRules {
         SimulationFailure.check(
                 containsEntry,
                 "a leader has every committed entry",
-                () -> machine.id() + " leads in term " + term + " with a " + log + " without committed " + entry);
+                () -> machine.id() + " leads in term " + term + ", but its " + log + " lacks the committed " + entry);
     }
 
     private void checkCommit(SimulatedMachine machine, RaftState before, RaftState state) {
@@ -88,7 +88,7 @@ final class CommitRules {
                 SimulationFailure.check(
                         known.equals(entry),
                         "one entry per committed index",
-                        () -> machine.id() + " commits " + entry + "; committed before: " + known);
+                        () -> machine.id() + " commits " + entry + ", but a different entry was committed at that index: " + known);
             } else {
                 committed.add(new Committed(entry, state.term()));
             }

@@ -3,8 +3,8 @@ package io.quorate.raft.sim;
 import java.util.List;
 
 /**
- * Deliberate bugs in the core, each made by one text replacement. {@link CoreMutantsTest} fails if a rewrite of the core
- * removes a text. In that case, find where the same bug can be introduced now.
+ * Deliberate bugs in the core, each made by one text replacement. {@link CoreMutantsTest} fails if the text to
+ * replace no longer occurs in the core. In that case, find where the same bug can be introduced now.
  */
 final class CoreMutants {
 
@@ -13,27 +13,27 @@ final class CoreMutants {
             new Mutant.Core(
                     "vote granted to a shorter log",
                     "Votes",
-                    "request.lastIndex() >= own.lastIndex()",
+                    "request.lastIndex() >= ownLog.lastIndex()",
                     "request.lastIndex() >= 0"),
             new Mutant.Core(
                     "vote granted without comparing the last term",
                     "Votes",
-                    "return request.lastTerm() > own.lastTerm()",
-                    "return request.lastTerm() != own.lastTerm()"),
+                    "return request.lastTerm() > ownLog.lastTerm()",
+                    "return request.lastTerm() != ownLog.lastTerm()"),
             new Mutant.Core(
                     "second vote in a term",
                     "Votes",
-                    ".filter(voted -> !voted.equals(from)).isEmpty()",
-                    ".filter(voted -> false).isEmpty()"),
+                    ".filter(votedFor -> !votedFor.equals(from)).isEmpty()",
+                    ".filter(votedFor -> false).isEmpty()"),
             new Mutant.Core(
                     "vote sent before it is durable",
                     "Votes",
-                    "step.out.sendAfter(from, new VoteResponse(state.term(), false, granted));",
+                    "step.out.sendAfterPersist(from, new VoteResponse(state.term(), false, granted));",
                     "step.out.sendNow(from, new VoteResponse(state.term(), false, granted));"),
             new Mutant.Core(
-                    "campaign sent before the own vote is durable",
+                    "vote request sent before the candidate's own vote is durable",
                     "Elections",
-                    "step.out.sendAfter(voter.id(), request);",
+                    "step.out.sendAfterPersist(voter.id(), request);",
                     "step.out.sendNow(voter.id(), request);"),
             new Mutant.Core(
                     "majority of votes off by one",
@@ -43,13 +43,13 @@ final class CoreMutants {
             new Mutant.Core(
                     "votes and answers of an incarnation that was not admitted are counted",
                     "Step",
-                    ".filter(member -> member.is(node, nodeIncarnation))",
+                    ".filter(member -> member.hasIdentity(node, nodeIncarnation))",
                     ""),
             new Mutant.Core(
                     "vote granted despite recent contact with a leader",
                     "LeaderStickiness",
-                    "step.now - state.leaderHeardAt.getAsLong() < step.raftTimeouts.election()",
-                    "step.now < state.leaderHeardAt.getAsLong()"),
+                    "step.now - state.lastLeaderContactAt.getAsLong() < step.raftTimeouts.election()",
+                    "step.now < state.lastLeaderContactAt.getAsLong()"),
             new Mutant.Core(
                     "vote granted immediately after a restart",
                     "LeaderStickiness",
@@ -57,31 +57,31 @@ final class CoreMutants {
                     "step.now < step.state.startedAt"),
             // Replication
             new Mutant.Core(
-                    "truncation forgotten",
+                    "conflicting entries not truncated",
                     "FollowerReplication",
-                    "step.write(new Write.Splice(from, entries.subList(same, entries.size())));",
+                    "step.write(new Write.Splice(from, entries.subList(matchingCount, entries.size())));",
                     "if (from > log.lastIndex()) {"
-                            + " step.write(new Write.Splice(from, entries.subList(same, entries.size()))); }"),
+                            + " step.write(new Write.Splice(from, entries.subList(matchingCount, entries.size()))); }"),
             new Mutant.Core(
                     "truncates entries that match",
                     "FollowerReplication",
-                    "while (same < entries.size()",
-                    "while (same < 0"),
+                    "while (matchingCount < entries.size()",
+                    "while (matchingCount < 0"),
             new Mutant.Core(
-                    "previous entry not compared",
+                    "term of the preceding entry not compared",
                     "FollowerReplication",
-                    "if (!state.log().matches(known.prevIndex(), known.prevTerm())) {",
-                    "if (known.prevIndex() > state.log().lastIndex()) {"),
+                    "if (!state.log().matches(trimmedRequest.prevIndex(), trimmedRequest.prevTerm())) {",
+                    "if (trimmedRequest.prevIndex() > state.log().lastIndex()) {"),
             new Mutant.Core(
                     "entries acknowledged before they are durable",
                     "FollowerReplication",
-                    "step.out.sendAfter(from, new AppendResponse(state.term(), true, agreed, 0, request.round()));",
-                    "step.out.sendNow(from, new AppendResponse(state.term(), true, agreed, 0, request.round()));"),
+                    "step.out.sendAfterPersist(from, new AppendResponse(state.term(), true, matchIndex, 0, request.round()));",
+                    "step.out.sendNow(from, new AppendResponse(state.term(), true, matchIndex, 0, request.round()));"),
             new Mutant.Core(
                     "follower acknowledges entries that it has not compared",
                     "FollowerReplication",
-                    "long agreed = Math.max(verified, state.commitIndex);",
-                    "long agreed = Math.max(verified, state.log().lastIndex());"),
+                    "long matchIndex = Math.max(verifiedIndex, state.commitIndex);",
+                    "long matchIndex = Math.max(verifiedIndex, state.log().lastIndex());"),
             new Mutant.Core(
                     "acknowledgements of an old incarnation counted for the new one",
                     "Progress",
@@ -90,19 +90,19 @@ final class CoreMutants {
             new Mutant.Core(
                     "late disk acknowledgement marks overwritten entries as durable",
                     "Durability",
-                    "if (inFlight.stream().anyMatch(written -> written.upTo > last)) {",
-                    "if (inFlight.stream().anyMatch(written -> written.upTo < 0)) {"),
+                    "if (inFlight.stream().anyMatch(pendingWrite -> pendingWrite.lastIndex > lastRetainedIndex)) {",
+                    "if (inFlight.stream().anyMatch(pendingWrite -> pendingWrite.lastIndex < 0)) {"),
             // Commitment
             new Mutant.Core(
-                    "commit of an old term's entry counted",
+                    "entry of an earlier term committed by counting replicas",
                     "Commitment",
-                    "agreed > state.commitIndex && state.log().matches(agreed, state.term())",
-                    "agreed > state.commitIndex"),
+                    "majorityIndex > state.commitIndex && state.log().matches(majorityIndex, state.term())",
+                    "majorityIndex > state.commitIndex"),
             new Mutant.Core(
                     "commit quorum off by one",
                     "Quorums",
-                    "numbers[voters - configuration.majority()]",
-                    "numbers[Math.min(voters - 1, voters - configuration.majority() + 1)]"),
+                    "values[voterCount - configuration.majority()]",
+                    "values[Math.min(voterCount - 1, voterCount - configuration.majority() + 1)]"),
             new Mutant.Core(
                     "leader counts itself before its disk has the entry",
                     "Commitment",
@@ -111,7 +111,7 @@ final class CoreMutants {
             new Mutant.Core(
                     "follower commits entries that it has not compared",
                     "FollowerReplication",
-                    "Math.min(request.commit(), verified)",
+                    "Math.min(request.commit(), verifiedIndex)",
                     "Math.min(request.commit(), state.log().lastIndex())"),
             // Membership
             new Mutant.Core(
@@ -127,8 +127,8 @@ final class CoreMutants {
             new Mutant.Core(
                     "configuration in force only once it is committed",
                     "MutableState",
-                    "return configurations\n                .latest()\n                .map(Configurations.Indexed::configuration)",
-                    "return configurations.at(Math.max(1, commitIndex)).map(Configurations.Indexed::configuration)"),
+                    "return configurations\n                .latest()\n                .map(Configurations.IndexedConfiguration::configuration)",
+                    "return configurations.at(Math.max(1, commitIndex)).map(Configurations.IndexedConfiguration::configuration)"),
             new Mutant.Core(
                     "truncated configuration stays in force",
                     "Step",
@@ -148,8 +148,8 @@ final class CoreMutants {
             new Mutant.Core(
                     "lease outlasts leader stickiness",
                     "Heartbeats",
-                    "from.getAsLong() + raftTimeouts.lease()",
-                    "from.getAsLong() + 3 * raftTimeouts.lease()"),
+                    "leaseStart.getAsLong() + raftTimeouts.lease()",
+                    "leaseStart.getAsLong() + 3 * raftTimeouts.lease()"),
             new Mutant.Core(
                     "leadership claimed without a lease",
                     "RaftState",
@@ -158,8 +158,8 @@ final class CoreMutants {
             new Mutant.Core(
                     "lease kept while leadership is handed over",
                     "Heartbeats",
-                    "rounds.leaseFrom();\n        if (from.isEmpty() || Transfers.isTimeoutNowSent(state) || ",
-                    "rounds.confirmedAt();\n        if (from.isEmpty() || "),
+                    "rounds.leaseStart();\n        if (leaseStart.isEmpty() || Transfers.isTimeoutNowSent(state) || ",
+                    "rounds.confirmedRoundStartedAt();\n        if (leaseStart.isEmpty() || "),
             // Snapshots
             new Mutant.Core(
                     "snapshot installed over a newer state",

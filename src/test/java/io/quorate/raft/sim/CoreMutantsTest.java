@@ -10,6 +10,6 @@ class CoreMutantsTest {
     @Test
     void everyPatchApplies() {
         assertThat(CoreMutants.ALL)
-                .allMatch(mutant -> mutant.patch().isApplicable(), "has a text that occurs exactly once");
+                .allMatch(mutant -> mutant.patch().isApplicable(), "replaces source text that occurs exactly once");
     }
 }

@@ -9,13 +9,13 @@ import java.util.Optional;
 
 /**
  * Copies disks periodically and restores old copies. A rollback is detectable only if the node reaches its peers soon
- * after its start. All other faults therefore end with a rollback, and none begins until the node is readmitted.
+ * after its start. A rollback therefore ends all other faults, and no new fault begins until the node is readmitted.
  */
 final class DiskRollbacks {
 
     private static final long READMISSION_TIMEOUT = 30 * SimulationPlan.ELECTION_TIMEOUT.toNanos();
 
-    /** Measured from the victim's start, and shorter than the victim's wait for log reports. */
+    /** Measured from the start of the rolled-back node. Shorter than the time that this node waits for log reports. */
     private static final long MAX_CONTACT_DELAY = 2_500 * Schedule.MILLI;
 
     private final World world;
@@ -37,7 +37,7 @@ final class DiskRollbacks {
     }
 
     void scheduleNextCopy() {
-        world.schedule().after(random.exponential(200 * Schedule.MILLI), "chaos", "copies", () -> {
+        world.schedule().after(random.exponential(200 * Schedule.MILLI), "chaos", "copies a disk", () -> {
             SimulatedMachine machine = random.pick(List.copyOf(world.machines()));
             if (machine.disk().durable().log().lastIndex() > 1) {
                 copies.add(machine.copy());
@@ -82,7 +82,7 @@ final class DiskRollbacks {
 
     private void connectLate(NodeId victim, NodeId other) {
         world.network().cut(other, victim);
-        world.schedule().after(random.between(0, MAX_CONTACT_DELAY), "chaos", "connects", () -> {
+        world.schedule().after(random.between(0, MAX_CONTACT_DELAY), "chaos", "restores a link", () -> {
             world.network().uncut(other, victim);
             world.network().heal();
         });
@@ -105,7 +105,7 @@ final class DiskRollbacks {
         });
     }
 
-    /** The leader's configuration, if it is committed and every member votes with its present disk. */
+    /** The leader's configuration, if it is committed and every member is a voter with its current incarnation. */
     private Optional<Configuration> stableConfiguration() {
         return world.machines().stream()
                 .filter(SimulatedMachine::isRunning)

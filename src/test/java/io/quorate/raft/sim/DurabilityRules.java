@@ -39,7 +39,7 @@ final class DurabilityRules {
         SimulationFailure.check(
                 after.snapshotIndex() >= before.snapshotIndex(),
                 "the snapshot index never decreases",
-                () -> machine.id() + " had a snapshot of " + before.snapshotIndex() + ", now " + after.snapshotIndex());
+                () -> machine.id() + " had a snapshot at index " + before.snapshotIndex() + ", now " + after.snapshotIndex());
     }
 
     void onSend(SimulatedMachine machine, Output.Outbound outbound) {

@@ -106,7 +106,7 @@ final class FaultInjector {
         }
         SimulatedMachine machine = victim();
         world.trace()
-                .add("                " + fault + " is injected, on " + machine.id() + " if it affects a single node");
+                .add("                " + fault + " is injected (target of a single-node fault: " + machine.id() + ")");
         switch (fault) {
             case PARTITION -> {
                 undoAfter(random.between(200, 6_000), partitions.split());
@@ -147,7 +147,7 @@ final class FaultInjector {
     private void undoAfter(long millis, Runnable undo) {
         ActiveFault fault = new ActiveFault(undo);
         activeFaults.add(fault);
-        world.schedule().after(millis * Schedule.MILLI, "chaos", "ends", () -> {
+        world.schedule().after(millis * Schedule.MILLI, "chaos", "ends a fault", () -> {
             fault.end();
             activeFaults.remove(fault);
         });
@@ -203,7 +203,7 @@ final class FaultInjector {
         }
     }
 
-    /** A minority lags first, so that the victim's vote can elect a leader without the latest entries. */
+    /** Isolates a minority first, so that the rolled-back node's vote could elect a leader that lacks entries. */
     private void rollBackLater() {
         world.schedule().after(random.exponential(Schedule.SECOND), "chaos", "prepares a rollback", () -> {
             if (world.isHealed()) {

@@ -14,8 +14,8 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * Bootstraps the cluster from a random subset of the voters. Each names all voters in its configuration, but binds only
- * the incarnations that it has heard of. These always include itself and form a majority.
+ * Bootstraps the cluster from a random subset of the voters. Each bootstrapping node lists all voters in its
+ * configuration, but records only the incarnations that it knows. It always knows its own and those of a majority.
  */
 final class InitialBootstrap {
 

@@ -19,7 +19,7 @@ final class Link {
         return cuts > 0;
     }
 
-    /** Whether messages are being held because the connection has not been reestablished since a cut. */
+    /** Whether messages are being buffered because the connection has not been reestablished since a cut. */
     boolean isHolding() {
         return isDisconnected;
     }
@@ -52,7 +52,7 @@ final class Link {
         }
     }
 
-    /** Reestablishes the connection, and returns the held deliveries in order. */
+    /** Reestablishes the connection, and returns the buffered deliveries in order. */
     Deque<Runnable> release() {
         Deque<Runnable> all = new ArrayDeque<>(held);
         held.clear();

@@ -36,12 +36,12 @@ final class LogRules {
             SimulationFailure.check(
                     splice.from() > before.log().lastIndex(),
                     "a leader only appends",
-                    () -> machine.id() + " leads and replaces its entries from " + splice.from());
+                    () -> machine.id() + " is the leader, but replaces its entries from index " + splice.from());
         }
         SimulationFailure.check(
                 splice.from() > before.commitIndex(),
                 "committed entries are never replaced",
-                () -> machine.id() + " replaces entries from " + splice.from() + ", committed up to "
+                () -> machine.id() + " replaces entries from index " + splice.from() + ", but its commit index is "
                         + before.commitIndex());
         long previousTerm = after.log().termAt(splice.from() - 1).orElse(-1);
         long stamp = Long.MIN_VALUE;
@@ -78,7 +78,7 @@ final class LogRules {
                 same && (previousTerm < 0 || known.previousTerm() < 0 || known.previousTerm() == previousTerm),
                 "logs match",
                 () -> machine.id() + " writes " + entry + " after an entry of term " + previousTerm
-                        + "; elsewhere it is " + known);
+                        + ", but another log has " + known);
     }
 
     private static void checkMatchesDisk(SimulatedMachine machine, RaftState state) {
@@ -91,7 +91,7 @@ final class LogRules {
                 same,
                 "memory and disk agree",
                 () -> machine.id() + " has term " + state.term() + ", vote " + state.votedFor() + ", " + state.log()
-                        + "; on its disk, with nothing left to write, " + durable.term() + ", " + durable.votedFor()
+                        + "; no write is pending, but its disk has term " + durable.term() + ", vote " + durable.votedFor()
                         + ", " + durable.log());
     }
 }

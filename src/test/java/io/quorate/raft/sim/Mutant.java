@@ -8,7 +8,7 @@ sealed interface Mutant {
     /** A short description of the bug. */
     String bug();
 
-    /** A bug in the code around the core, which alters what passes between core, disk and network. */
+    /** A bug in the shell, which is the I/O code that connects the core to the disk and the network. */
     record Shell(String bug, Tampering tampering) implements Mutant {}
 
     /**

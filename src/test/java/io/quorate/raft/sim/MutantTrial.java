@@ -2,10 +2,11 @@ package io.quorate.raft.sim;
 
 import java.util.function.LongFunction;
 
-/** Runs one seed against the core of this class's loader. Returns the violated invariant, or an empty string. */
+/** Runs one seed against the (possibly mutated) Raft core that this class's class loader provides. Returns the violated
+ * invariant, or an empty string. */
 public final class MutantTrial implements LongFunction<String> {
 
-    /** The same as in {@link RaftSimulationIT}. */
+    /** The number of events during which faults are injected, as in {@link RaftSimulationIT}. */
     static final int CHAOS_EVENTS = 10_000;
 
     @Override

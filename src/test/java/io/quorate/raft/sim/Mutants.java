@@ -8,8 +8,8 @@ final class Mutants {
     private Mutants() {}
 
     static List<Mutant> all() {
-        List<Mutant> all = new ArrayList<>(ShellMutants.ALL);
-        all.addAll(CoreMutants.ALL);
-        return all;
+        List<Mutant> mutants = new ArrayList<>(ShellMutants.ALL);
+        mutants.addAll(CoreMutants.ALL);
+        return mutants;
     }
 }

@@ -64,7 +64,7 @@ final class Network {
         link(from, to).cut();
     }
 
-    /** Undoes one {@link #cut}. The connection returns after a delay, which models exponential back-off. */
+    /** Undoes one {@link #cut}. The connection is reestablished after a delay, which models exponential back-off. */
     void uncut(NodeId from, NodeId to) {
         Link link = link(from, to);
         if (link.uncut() && link.isHolding()) {

@@ -85,7 +85,8 @@ final class Operator {
     }
 
     /**
-     * The changes that real nodes request automatically: binding an incarnation, replacing a wiped one, and promotion.
+     * The changes that real nodes request automatically: recording an unknown incarnation, replacing the
+     * incarnation of a wiped node, and promoting a learner.
      */
     private List<MembershipChange> repairs(Configuration configuration) {
         List<MembershipChange> choices = new ArrayList<>();

@@ -87,7 +87,7 @@ class RaftMutationIT {
     }
 
     private static String table(List<Detection> detections) {
-        StringBuilder table = new StringBuilder("| Bug | In | Seeds | Broken promise |\n| --- | --- | --- | --- |\n");
+        StringBuilder table = new StringBuilder("| Bug | In | Seeds | Violated invariant |\n| --- | --- | --- | --- |\n");
         detections.forEach(result -> table.append(result.row()).append('\n'));
         return table.toString();
     }

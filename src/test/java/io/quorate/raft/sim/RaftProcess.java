@@ -22,7 +22,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A simulated process: the core, and a minimal shell that orders disk writes before the messages that depend on them.
+ * A simulated process: the core, and minimal I/O code that sends a message only after the writes that it depends on
+ * are durable.
  */
 final class RaftProcess {
 

@@ -9,8 +9,8 @@ import java.util.Optional;
 record RegisterCommand(Operation.Kind kind, String key, Optional<String> value, Optional<String> expected) {
 
     /**
-     * The format is one letter for the kind, then key, value and expected value, separated by bars. No part may contain
-     * a bar, and an empty part means absent.
+     * The format is one letter for the kind, then key, value and expected value, separated by {@code |}. No part may
+     * contain that character, and an empty part stands for an absent value.
      */
     Bytes encode() {
         String text = kind.name().charAt(0) + key + '|' + value.orElse("") + '|' + expected.orElse("");
@@ -25,7 +25,7 @@ record RegisterCommand(Operation.Kind kind, String key, Optional<String> value, 
             case 'W' -> Operation.Kind.WRITE;
             case 'C' -> Operation.Kind.CAS;
             case 'D' -> Operation.Kind.DELETE;
-            default -> throw new IllegalArgumentException("no command: " + text);
+            default -> throw new IllegalArgumentException("unknown command kind in: " + text);
         };
         return new RegisterCommand(
                 kind,

@@ -62,7 +62,7 @@ final class RegisterStore {
                 }
                 set(command.key(), command.value());
             }
-            case READ -> throw new IllegalArgumentException("reads are not in the log");
+            case READ -> throw new IllegalArgumentException("a read must not be written to the Raft log");
         }
         return DONE;
     }

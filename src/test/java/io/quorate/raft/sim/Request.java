@@ -5,7 +5,7 @@ import io.quorate.raft.core.membership.NodeId;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** One attempt of a client at one node. */
+/** One attempt by a client to run an operation on one node. */
 record Request(RegisterCommand command, Optional<RequestId> id, Consumer<Answer> reply) {
 
     sealed interface Answer {}

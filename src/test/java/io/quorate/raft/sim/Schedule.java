@@ -8,7 +8,7 @@ final class Schedule {
     /**
      * A scheduled event.
      *
-     * @param at nanoseconds of true time since the simulation began
+     * @param at nanoseconds of virtual time, without clock drift, since the simulation began
      * @param component the machine, link or client
      * @param detail printed if the run fails; must be immutable
      */

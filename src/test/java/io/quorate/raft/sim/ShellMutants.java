@@ -70,7 +70,7 @@ final class ShellMutants {
                     return false;
                 }
             }),
-            new Mutant.Shell("snapshot taken later than the index it names", new Tampering() {
+            new Mutant.Shell("snapshot labelled with an earlier index than its content", new Tampering() {
                 @Override
                 public boolean labelsSnapshotsWithPreviousIndex() {
                     return true;

@@ -52,7 +52,7 @@ final class SimulatedClient {
     }
 
     void scheduleNextOperation() {
-        world.schedule().after(random.exponential(MEAN_THINK_TIME), name, "begins", () -> {
+        world.schedule().after(random.exponential(MEAN_THINK_TIME), name, "begins an operation", () -> {
             if (clients.isOpen()) {
                 begin();
             }
@@ -101,7 +101,7 @@ final class SimulatedClient {
                     .after(
                             random.between(100_000, 5 * Schedule.MILLI),
                             name,
-                            "asks " + target.id(),
+                            "sends a request to " + target.id(),
                             request,
                             () -> target.deliver("receives a request", request, running -> running.request(request)));
         }

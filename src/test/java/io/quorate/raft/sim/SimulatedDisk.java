@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A machine's journal. Writes that arrive during a sync are collected and then synced as one atomic batch. A crash
+ * A machine's journal. Writes that arrive during a sync are queued and then synced as one atomic batch. A crash
  * keeps a prefix of the unacknowledged batches.
  */
 final class SimulatedDisk {
@@ -45,7 +45,7 @@ final class SimulatedDisk {
         return !busy && collecting.isEmpty();
     }
 
-    /** Starts syncing the collected writes. */
+    /** Starts syncing the queued writes. */
     void beginSync() {
         busy = true;
         syncing = collecting;

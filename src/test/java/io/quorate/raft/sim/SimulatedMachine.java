@@ -152,7 +152,7 @@ final class SimulatedMachine {
         snapshots = new TreeMap<>(copy.snapshots());
     }
 
-    /** The running process gives up an incarnation that a leader reported as rolled back. */
+    /** Gives the running process a new incarnation, after a leader reported the old one as rolled back. */
     void takeNewIncarnation() {
         SimulationFailure.check(
                 formerDisks.stream().anyMatch(former -> former.incarnation().equals(incarnation)),
@@ -254,7 +254,7 @@ final class SimulatedMachine {
     private void sync() {
         disk.beginSync();
         RaftProcess writer = raftProcess;
-        world.schedule().after(random.between(100_000, 2 * meanSyncTime), id.text(), "synced", () -> {
+        world.schedule().after(random.between(100_000, 2 * meanSyncTime), id.text(), "completes a disk sync", () -> {
             if (raftProcess == writer) {
                 synced();
             }
@@ -294,12 +294,12 @@ final class SimulatedMachine {
                 .after(
                         random.between(100_000, 3 * meanSyncTime),
                         id.text(),
-                        "stored",
+                        "stores a snapshot",
                         snapshot.meta().index(),
                         () -> {
                             if (raftProcess == writer) {
                                 snapshots.put(snapshot.meta().index(), snapshot);
-                                deliver("stored", snapshot.meta().index(), callback);
+                                deliver("stores a snapshot", snapshot.meta().index(), callback);
                             }
                         });
     }

@@ -60,7 +60,7 @@ record SimulationPlan(
                 loss);
     }
 
-    /** Never draws {@link Fault#ROLLBACK}, which suspends the other faults and so has a series of its own. */
+    /** Never enables {@link Fault#ROLLBACK}, which suspends the other faults and is therefore tested separately. */
     static SimulationPlan of(long seed, int chaosEvents) {
         SeededRandom random = new SeededRandom(seed, "plan");
         int voters = random.pick(List.of(3, 3, 3, 5, 5, 7));

@@ -6,11 +6,12 @@ import java.util.function.UnaryOperator;
 
 /**
  * Runs a range of seeds. The system properties {@code simulation.seeds}, {@code simulation.firstSeed} and
- * {@code simulation.events} (events with faults per seed) override the test's values.
+ * {@code simulation.events} (the number of events per seed during which faults are injected) override the test's
+ * values.
  */
 final class SimulationSeries {
 
-    /** Enough to see whether failures are alike. */
+    /** The series stops after this many failures, which is enough to see whether they have a common cause. */
     private static final int MAX_FAILURES = 8;
 
     private final long firstSeed;

@@ -36,7 +36,7 @@ final class StateRules {
         SimulationFailure.check(
                 entry.index() == indexBefore + 1,
                 "every entry is applied once, in order",
-                () -> machine.id() + " applies " + entry + " after " + indexBefore);
+                () -> machine.id() + " applies " + entry + " after index " + indexBefore);
         SimulationFailure.check(
                 entry.index() <= commits.lastCommittedIndex()
                         && commits.entry(entry.index()).equals(entry),
@@ -59,17 +59,17 @@ final class StateRules {
         SimulationFailure.check(
                 before == null || !isFirstExecution,
                 "a request takes effect once",
-                () -> machine.id() + " executes " + request.get().text() + " again at " + entry.index());
+                () -> machine.id() + " executes " + request.get().text() + " again at index " + entry.index());
         SimulationFailure.check(
                 before == null || before.equals(answer),
                 "the same request has the same answer",
-                () -> request.get().text() + " is answered " + answer + " after " + before);
+                () -> request.get().text() + " got the answer " + answer + ", but earlier got " + before);
     }
 
     private void checkSameState(SimulatedMachine machine, long index, RegisterStore store) {
         SimulationFailure.check(
                 hashes.get((int) index - 1) == store.hash(),
-                "equal states at equal indexes",
+                "all nodes have the same state at the same index",
                 () -> machine.id() + " differs from the other nodes at index " + index);
     }
 
@@ -90,7 +90,7 @@ final class StateRules {
         SimulationFailure.check(
                 answer.equals(answersByRequest.get(request)),
                 "an acknowledged request was applied",
-                () -> request + " was answered " + answer + "; result in the state machine: "
+                () -> request + " was acknowledged with " + answer + "; result in the state machine: "
                         + answersByRequest.get(request));
     }
 }

@@ -8,8 +8,8 @@ import io.quorate.raft.core.log.Write;
 import java.util.List;
 
 /**
- * Hooks through which a mutant alters the behaviour of the code around the core. The defaults change nothing. The rules
- * check the altered behaviour, not the core's original output.
+ * Hooks through which a mutation test injects a bug into the code around the Raft core. The defaults change nothing.
+ * The invariant checks see the altered behaviour, not the core's original output.
  */
 interface Tampering {
 

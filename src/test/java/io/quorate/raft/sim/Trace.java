@@ -11,7 +11,7 @@ final class Trace {
 
     private final Deque<Object> events = new ArrayDeque<>();
 
-    /** Rendered only when the run fails. */
+    /** Records an event. It is converted to text only if the run fails. */
     void add(Object event) {
         if (events.size() == LENGTH) {
             events.removeFirst();

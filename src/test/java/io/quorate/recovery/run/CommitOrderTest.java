@@ -16,7 +16,7 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/** Timeline steps must not put an extra disk sync ahead of a commit that a failover waits for. */
+/** Writing timeline steps to the Raft log must not delay a failover by an extra disk sync. */
 class CommitOrderTest {
 
     private static final ExecutorService EXECUTOR = Executors.newCachedThreadPool();

@@ -166,7 +166,7 @@ class CompleteSuccessorIT {
         }
     }
 
-    /** The candidate is already repointed to its donor when it stalls. */
+    /** When the candidate stalls, it already replicates from the replica that it has to catch up with. */
     @Tag("long")
     @Test
     void promotesTheDonorIfTheCandidatesCatchUpStalls() throws Exception {
@@ -240,7 +240,7 @@ class CompleteSuccessorIT {
         primary.execute("CREATE DATABASE work", "CREATE TABLE work.t (id INT AUTO_INCREMENT PRIMARY KEY)");
     }
 
-    /** One transaction per row. */
+    /** Inserts the rows, each in its own transaction. */
     private static void insert(SandboxServer primary, int rows) {
         primary.execute(Stream.generate(() -> "INSERT INTO work.t VALUES ()")
                 .limit(rows)

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Evidence that is too old, transactions that cannot be copied, and replicas that stop replying. */
+/** Tests failovers with outdated failure evidence, transactions that cannot be copied, and unresponsive replicas. */
 class FailoverSafetyTest {
     private static final ExecutorService EXECUTOR = Executors.newCachedThreadPool();
     private static final String TWO_REPLICAS = "db1 primary refused\n+ db2 io-error\n+ db3 io-error";

@@ -169,7 +169,7 @@ public final class Incident {
     }
 
     /** Hooks that belong to one named hook set. Running them without selecting that set fails the test. */
-    private record NamedSetHooks(RecoveryServices.Hooks ofSet) implements RecoveryServices.Hooks {
+    private record NamedSetHooks(RecoveryServices.Hooks delegate) implements RecoveryServices.Hooks {
 
         @Override
         public HookResult run(HookPoint point, HookValues values, Consumer<HookEvent> listener) {
@@ -178,7 +178,7 @@ public final class Incident {
 
         @Override
         public RecoveryServices.Hooks ofSet(String name) {
-            return name.equals(HOOK_SET) ? ofSet : this;
+            return name.equals(HOOK_SET) ? delegate : this;
         }
     }
 
@@ -187,7 +187,7 @@ public final class Incident {
         if (recoveryOutcome instanceof RecoveryOutcome.Completed completed) {
             return completed.result();
         }
-        throw new AssertionError("not completed: " + recoveryOutcome);
+        throw new AssertionError("the recovery did not complete: " + recoveryOutcome);
     }
 
     public RecoveryRecord record() {

@@ -51,7 +51,7 @@ final class RealRecovery implements AutoCloseable {
         hooks.put(point, action);
     }
 
-    /** Probes the primary first. */
+    /** Probes the three servers, the primary first, and gives one replica the promotion rule {@code prefer}. */
     Topology probe(SandboxServer primary, SandboxServer preferred, SandboxServer other) throws ServerException {
         List<Observation> observations = new ArrayList<>();
         for (SandboxServer server : List.of(primary, preferred, other)) {
@@ -72,7 +72,7 @@ final class RealRecovery implements AutoCloseable {
                 primary.key().toString(), observations, key -> key.equals(preferred.key()) ? prefer : Annotations.NONE);
     }
 
-    /** Kills the primary and recovers from these last probes. */
+    /** Kills the primary and runs a failover that is based on the given topology. */
     RecoveryRecord.Result failOver(SandboxServer primary, Topology probed) {
         primary.kill();
         InstanceKey failed = primary.key();

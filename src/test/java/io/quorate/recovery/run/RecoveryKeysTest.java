@@ -197,7 +197,7 @@ class RecoveryKeysTest {
                 return i;
             }
         }
-        throw new AssertionError(part + " is not among " + steps);
+        throw new AssertionError(part + " was not found in the timeline: " + steps);
     }
 
     private static InstanceKey key(String name) {

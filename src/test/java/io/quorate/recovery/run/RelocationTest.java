@@ -72,7 +72,7 @@ class RelocationTest {
         assertThat(server("db1").calls()).containsOnly("probe", "readStatus");
         assertThat(incident.timeline())
                 .contains(
-                        "db4:3306, db5:3306, db6:3306 go below db3:3306: a sibling of db2:3306 in the same data center")
+                        "db4:3306, db5:3306, db6:3306 move below db3:3306: a sibling of db2:3306 in the same data center")
                 .anyMatch(step -> step.startsWith("3 of 3 replicas of db2:3306 have a new source, "));
         assertThat(incident.log.changeTypes())
                 .containsExactly(

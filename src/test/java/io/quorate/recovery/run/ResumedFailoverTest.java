@@ -80,8 +80,8 @@ class ResumedFailoverTest {
     }
 
     /**
-     * The next leader has not yet seen that the replicas were repointed. A client writes to the successor between its probe
-     * and the read of a replica, so the replica seems to be ahead.
+     * The next leader has not yet seen that the replicas were repointed. A client writes after the leader has probed
+     * the successor but before it reads a replica's status, so the replica seems to be ahead.
      */
     @Test
     void aRepointedReplicaIsNotLostIfItHasNewWritesFromTheSuccessor() {

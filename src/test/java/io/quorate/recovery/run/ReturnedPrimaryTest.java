@@ -214,7 +214,7 @@ class ReturnedPrimaryTest {
                 .hasSize(1);
     }
 
-    /** Only the relay log of db2 holds the last transactions, and it cannot apply them. */
+    /** Only db2 has received the last transactions, and it cannot apply them from its relay log. */
     private static Incident withBlockedRelayLog(String ruleOfDb3) {
         Incident blockedFailover = new Incident(EXECUTOR, TOPOLOGY_WITH_BACKLOG.formatted(ruleOfDb3));
         blockedFailover.servers.server("db2").block(Blockage.APPLIER_WAITING);
@@ -223,7 +223,7 @@ class ReturnedPrimaryTest {
         return blockedFailover;
     }
 
-    /** Without participants, the record does not block the next failover for long. */
+    /** A recovery that lists no participating servers blocks the next failover only briefly. */
     private static void assertAbandoned(Incident blockedFailover, RecoveryRecord.Result result) {
         assertThat(result.successor()).isEmpty();
         assertThat(result.participants()).as("%s", blockedFailover.timeline()).isEmpty();
@@ -239,10 +239,10 @@ class ReturnedPrimaryTest {
     void aPrimaryThatReturnsTooLateIsSetReadOnlyBeforeTheSuccessorIsWritable() {
         List<String> order = new ArrayList<>();
         candidate.before("reset", oldPrimary::makeReachable);
-        oldPrimary.before("setReadOnly", () -> order.add("old closed"));
-        candidate.before("setReadOnly", () -> order.add("new opened"));
+        oldPrimary.before("setReadOnly", () -> order.add("old primary set read-only"));
+        candidate.before("setReadOnly", () -> order.add("new primary made writable"));
         assertThat(result(incident.recover()).successor()).contains(Topologies.key("db2"));
-        assertThat(order).containsExactly("old closed", "new opened");
+        assertThat(order).containsExactly("old primary set read-only", "new primary made writable");
         assertThat(incident.servers.countWritableReachableServers()).isEqualTo(1);
         assertThat(incident.timeline()).contains("the primary came back too late: db1:3306 is reachable again");
     }

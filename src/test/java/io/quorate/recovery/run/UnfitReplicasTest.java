@@ -20,8 +20,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Failovers of random topologies in which some replicas cannot serve as a donor. The simulation does not model most
- * of these defects. The new primary must have what each reachable replica received, unless the result reports the loss.
+ * Failovers of random topologies in which the successor cannot catch up from some replicas. The simulation tests do
+ * not model most of these defects. The new primary must have every transaction that a reachable replica received,
+ * unless the result reports the loss.
  */
 class UnfitReplicasTest {
 
@@ -121,13 +122,13 @@ class UnfitReplicasTest {
             }
             if (!isLossReported) {
                 assertThat(primary.executed().contains(receivedBy(member)))
-                        .as("%s%nlacks what %s received", description, member.key())
+                        .as("%s%nthe new primary lacks transactions that %s received", description, member.key())
                         .isTrue();
             }
         }
     }
 
-    /** The primary's transactions, without the replica's errant ones. */
+    /** The transactions that the replica received from the primary, which excludes its errant transactions. */
     private static GtidSet receivedBy(Member member) {
         Instance instance = member.instance().orElseThrow();
         GtidSet executed = instance.gtid().executed().orElseThrow();

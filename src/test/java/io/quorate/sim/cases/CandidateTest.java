@@ -10,7 +10,7 @@ import io.quorate.sim.server.Flavor;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Which replica is promoted when the primary dies. */
+/** Tests which replica is promoted when the primary dies. */
 class CandidateTest {
 
     private static final String[] REPLICAS = {"replica1", "replica2", "replica3"};

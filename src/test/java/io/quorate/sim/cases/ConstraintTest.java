@@ -18,7 +18,7 @@ class ConstraintTest {
 
     private static final String[] REPLICAS = {"replica1", "replica2", "replica3"};
 
-    /** Puts the named servers in one place, and all others in another. */
+    /** Assigns one location to the named servers, and another to all the rest. */
     private static void setLocations(
             Simulation sim, ServerLocation namedLocation, ServerLocation otherLocation, String... names) {
         sim.servers()

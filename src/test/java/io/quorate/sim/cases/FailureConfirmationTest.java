@@ -70,7 +70,7 @@ class FailureConfirmationTest {
             SimServer stopped = sim.server("replica2");
             assertThat(cluster.successorOf(recovery)).isNotEqualTo(stopped);
             cluster.await(
-                    "the repointing of the stopped replica",
+                    "the stopped replica to be repointed",
                     () -> stopped.source().equals(recovery.successor()));
             assertThat(stopped.isReplicating()).isFalse();
             cluster.startReplication("replica2");

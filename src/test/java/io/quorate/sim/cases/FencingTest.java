@@ -18,12 +18,15 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Fencing and the cluster alias on servers that return after a failover or are rearranged by SQL. */
+/**
+ * Tests fencing and the cluster alias when servers come back after a failover, or when an operator rearranges
+ * them with SQL statements.
+ */
 class FencingTest {
 
     private static final String ALIAS = "shop";
 
-    /** How much of a rebuild the leader has seen when the primary dies again. */
+    /** Which parts of the manually restored topology the leader has probed when the primary dies again. */
     private enum ObservedChanges {
         EVERYTHING,
         ONLY_THE_SUCCESSOR,
@@ -76,7 +79,7 @@ class FencingTest {
             sim.faults().restart("primary", true, 0);
             sim.faults().end("replica2");
             cluster.awaitHealthy("primary", 1);
-            cluster.await("the fence", oldPrimary::isReadOnly);
+            cluster.await("the old primary to be fenced", oldPrimary::isReadOnly);
             assertThat(sim.waitUntil(() -> !isPrimary(sim, cluster, "replica1"), Duration.ofSeconds(6)))
                     .as("whether the alias moved")
                     .isFalse();
@@ -90,9 +93,9 @@ class FencingTest {
             sim.nodeNames().forEach(node -> sim.faults().crash(node, Duration.ofMillis(100)));
             sim.awaitLeader();
             sim.faults().restart("primary", true, 0);
-            cluster.await("the fence after the restarts", oldPrimary::isReadOnly);
+            cluster.await("the old primary to be fenced after the restarts", oldPrimary::isReadOnly);
             oldPrimary.setReadOnly(false);
-            cluster.await("the repeated fence", oldPrimary::isReadOnly);
+            cluster.await("the old primary to be fenced again", oldPrimary::isReadOnly);
             sim.sleep(Duration.ofSeconds(1));
             assertThat(fencedServers(sim)).containsExactly("primary");
 
@@ -103,7 +106,7 @@ class FencingTest {
                     sim.clock().instant(),
                     "released"));
             oldPrimary.setReadOnly(false);
-            // The invariants allow two writable servers for little longer than this.
+            // Sleeping much longer with two writable servers would violate Invariant.FENCE.
             sim.sleep(Duration.ofSeconds(6));
             assertThat(oldPrimary.isReadOnly()).isFalse();
             assertThat(fencedServers(sim)).isEmpty();
@@ -142,7 +145,7 @@ class FencingTest {
 
     private static void restartOldPrimary(Simulation sim, SimCluster cluster, RecoveryRecord recovery) {
         sim.faults().restart("primary", true, 0);
-        cluster.await("the fence", () -> sim.timeline(recovery).contains(sim.key("primary") + ": disconnect"));
+        cluster.await("the old primary to be fenced", () -> sim.timeline(recovery).contains(sim.key("primary") + ": disconnect"));
         refresh(sim, "primary");
     }
 

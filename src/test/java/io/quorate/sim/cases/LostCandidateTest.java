@@ -34,7 +34,7 @@ class LostCandidateTest {
                 statement.kind() == kind && statement.server().name().equals(host);
     }
 
-    /** Afterwards only its replica, {@code below}, has the last three transactions. */
+    /** Afterwards only the candidate's replica, named {@code below}, has the last three transactions. */
     private static void restartBestWithoutItsLastTransactions(Simulation sim) {
         sim.faults().kill("best");
         sim.faults().restart("best", false, 3);
@@ -105,7 +105,10 @@ class LostCandidateTest {
         });
     }
 
-    /** The successor itself lost the transactions, and its replica leaves the failed primary's cluster with it. */
+    /**
+     * The successor itself lost the transactions. After the promotion, neither the successor nor its replica
+     * belongs to the failed primary's cluster.
+     */
     @ParameterizedTest
     @EnumSource(Flavor.class)
     void aResumedFailoverChecksTheReplicasOfThePromotedServer(Flavor flavor) {

@@ -33,7 +33,8 @@ class LoweredTimeoutTest {
                                 sim.faults().crashLeader(Duration.ofSeconds(5));
                             });
 
-            // The replicas notice the failure before the leader does, so their errors could be older than the failure.
+            // The replicas notice the failure before the leader does. The leader cannot tell whether their errors
+            // predate the failure, so it rechecks them.
             sim.faults().pauseLeader(Duration.ofMillis(300));
             sim.faults().kill("primary");
 

@@ -26,10 +26,13 @@ import java.util.stream.Stream;
 /** A simulated cluster whose first primary is named {@code primary}, with a write load on that server. */
 final class SimCluster {
 
-    /** Longer than any diagnosis or stall period takes. */
+    /** Long enough for any diagnosis to be made, and for {@code PrimaryStallSeconds} to elapse. */
     static final Duration OBSERVATION_PERIOD = Duration.ofSeconds(15);
 
-    /** Shorter than a replica's connect retry and {@code replica_net_timeout}, so that no case passes by waiting for those. */
+    /**
+     * Shorter than a replica's connect retry interval and {@code replica_net_timeout}, so that a test cannot pass
+     * merely because one of them expired.
+     */
     private static final Duration WAIT_LIMIT = Duration.ofSeconds(30);
 
     private static final Duration WRITE_INTERVAL = Duration.ofMillis(100);
@@ -89,7 +92,10 @@ final class SimCluster {
                         .isPresent());
     }
 
-    /** Counts from the first failed probe, which may begin a poll interval after the fault. */
+    /**
+     * Waits until probes of the server have failed for the given time. The first failed probe may begin one poll
+     * interval after the fault.
+     */
     void awaitFailingFor(String name, Duration length) {
         await("failed probes of " + name + " for " + length, () -> {
             var observation = member(name).observation();
@@ -105,7 +111,7 @@ final class SimCluster {
         await(count + " more rows", () -> acknowledgedWrites().size() >= target);
     }
 
-    /** Also waits for the rows that are on their way to the replicas. */
+    /** Stops the write load, and waits for the rows that are still on their way to the replicas. */
     void stopLoad() {
         load.stop();
         sim.sleep(Duration.ofMillis(500));
@@ -137,7 +143,10 @@ final class SimCluster {
         Stream.of(replicas).forEach(name -> sim.server(name).startReplication(ReplicationThreads.BOTH));
     }
 
-    /** The replicas lose the source within seconds, as with a firewall rule that rejects them. The nodes still reach it. */
+    /**
+     * Disconnects the replicas from the source within seconds, as a firewall rule would. The Quorate nodes can
+     * still reach the source.
+     */
     void rejectReplicas(String source, String... replicas) {
         for (String name : replicas) {
             sim.network().cut(name, source);
@@ -178,7 +187,7 @@ final class SimCluster {
         return view().member(sim.key(name)).orElseThrow();
     }
 
-    /** Waits until the server has this diagnosis and the reason of its actionability contains the text. */
+    /** Waits until the server has this diagnosis, and its {@code actionability().reason()} contains the text. */
     Diagnosis awaitDiagnosis(String name, String code, String reason) {
         await(
                 code + " of " + name + " with the reason '" + reason + "'",

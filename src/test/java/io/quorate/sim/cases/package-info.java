@@ -1,6 +1,7 @@
 /**
- * Simulated twins of the failure scenarios in {@code io.quorate.app} that test only Quorate's own decisions. {@code FooTest}
- * belongs to {@code FooIT}, and a twin has the name of its real-server case. Tag that case {@code long} only after the twin has
- * failed under a deliberate fault in the decision that it tests.
+ * Simulated versions ("twins") of those real-server tests in {@code io.quorate.app} that test only Quorate's
+ * own decisions. {@code FooTest} corresponds to {@code FooIT}, and both use the same test method names. Before
+ * you tag a real-server test {@code long}, put a deliberate bug into the decision that it tests, and check
+ * that its twin fails.
  */
 package io.quorate.sim.cases;

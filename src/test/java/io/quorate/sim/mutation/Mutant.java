@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * A deliberate bug that the simulation must detect.
  *
- * @param invariant must be the one that fails
+ * @param invariant the invariant that the bug must violate
  * @param seed the seed that last caught the bug, which is tried first
  */
 record Mutant(String bug, Invariant invariant, long seed, List<Patch> patches) {

@@ -4,7 +4,7 @@ import io.quorate.mutation.Patch;
 import io.quorate.sim.Invariant;
 import java.util.List;
 
-/** The deliberate bugs. A bug has two patches if two guards each prevent it, so that both must be removed. */
+/** The deliberate bugs. A bug needs two patches if two separate guards prevent it. */
 final class Mutants {
 
     private static final String FAILOVER = "recovery/run/failover/PrimaryFailover";
@@ -21,7 +21,7 @@ final class Mutants {
                     "A failover does not wait for the commit of its intent",
                     Invariant.INTENT,
                     15,
-                    new Patch(FAILOVER, "Aborted.ifInterrupted(tasks.await(intent.committed()));", "")),
+                    new Patch(FAILOVER, "Aborted.throwIfInterrupted(tasks.await(intent.committed()));", "")),
             new Mutant(
                     "An old primary that returns is not fenced",
                     Invariant.FENCE,
@@ -31,7 +31,7 @@ final class Mutants {
                             "Optional.of(new ServerRepair.EnforceFence(status, server, wasChangedBySql))",
                             "Optional.empty()")),
             new Mutant(
-                    "A failover does not check that the candidate is complete",
+                    "A failover does not check that the candidate has all transactions",
                     Invariant.COMPLETE_SUCCESSOR,
                     4,
                     new Patch(FAILOVER, "if (shortfall.isPresent()) {", "if (false) {")),

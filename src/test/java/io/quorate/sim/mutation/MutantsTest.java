@@ -15,7 +15,7 @@ class MutantsTest {
     void everyPatchApplies() {
         assertThat(Mutants.ALL)
                 .allSatisfy(mutant -> assertThat(mutant.patches())
-                        .as("patches in Mutants whose text must occur exactly once, for the bug: %s", mutant)
+                        .as("each patch must match the source exactly once; see Mutants, bug: %s", mutant)
                         .allMatch(Patch::isApplicable));
     }
 

@@ -64,8 +64,8 @@ class SimulationMutationIT {
             }
         }
         fail(
-                "No seed up to %d violates %s with the bug \"%s\" and is clean without it. Extend Scenario or the"
-                        + " invariant, or patch a new guard too. Other failures: %s",
+                "No seed up to %d violates %s with the bug \"%s\" and passes without it. Extend Scenario or the"
+                        + " invariant, or add a patch for any new guard that prevents the bug. Other failures: %s",
                 MAX_SEEDS, mutant.invariant(), mutant, otherFailures);
     }
 

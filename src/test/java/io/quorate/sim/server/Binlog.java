@@ -45,7 +45,7 @@ final class Binlog {
         files.add(new File("binlog." + number, entries.size(), loggedGtids.copy()));
     }
 
-    /** Empty if the current file has no transaction. Earlier files were synced when they were closed. */
+    /** Removes the last entry of the current file, if any. Earlier files were synced and cannot lose entries. */
     Optional<Entry> removeLast() {
         if (entries.size() == current().firstIndex()) {
             return Optional.empty();
@@ -55,7 +55,7 @@ final class Binlog {
         return Optional.of(last);
     }
 
-    /** Deletes the files before this one, except those from the given entry on. */
+    /** Deletes the files before the given file, but keeps any that hold the first needed entry or later ones. */
     void purgeTo(File file, int firstNeeded) {
         while (!files.get(0).name().equals(file.name()) && files.get(1).firstIndex() <= firstNeeded) {
             files.remove(0);

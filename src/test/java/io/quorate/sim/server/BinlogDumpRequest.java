@@ -44,7 +44,7 @@ final class BinlogDumpRequest {
         return binlog.firstIndex();
     }
 
-    /** MariaDB continues after the replica's last transaction, whatever the replica lacks before that. */
+    /** MariaDB continues after the replica's last transaction, even if the replica lacks earlier ones. */
     private static int firstIndexByPosition(SimServer source, @Nullable TransactionId position) throws Rejected {
         Binlog binlog = source.storage.binlog;
         if (binlog.loggedGtids.isEmpty() || Objects.equals(position, binlog.idBefore(binlog.firstIndex()))) {

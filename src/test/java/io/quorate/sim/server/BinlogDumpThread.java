@@ -5,7 +5,7 @@ import java.time.Duration;
 /** One replica's connection to its source: the source's binlog dump thread and the socket. */
 final class BinlogDumpThread {
 
-    /** A source notices a silent replica when a heartbeat cannot be sent. */
+    /** A source notices an unreachable replica when a heartbeat cannot be sent. */
     private static final long DEAD_REPLICA_TIMEOUT_NANOS =
             Duration.ofSeconds(30).toNanos();
 

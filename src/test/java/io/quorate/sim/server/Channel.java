@@ -116,7 +116,7 @@ final class Channel {
         Runnable finish = () -> {
             isStopping = false;
             execution.succeed();
-            // A later event, because the thread that has just stopped is still changing its state.
+            // Deferred to a later event, because the thread that has just stopped is still updating its state.
             if (!queuedStatements.isEmpty()) {
                 server.after(0, this::runQueued);
             }
@@ -169,7 +169,7 @@ final class Channel {
         }
     }
 
-    /** Like a change of connection options, which creates the channel with the placeholder host if necessary. */
+    /** Simulates a change of connection options. A missing channel is created with a placeholder host. */
     void changeOptions() throws ServerException {
         beginChange(true, false);
         if (source == null) {
@@ -179,7 +179,7 @@ final class Channel {
 
     /**
      * Every {@code CHANGE REPLICATION SOURCE} deletes the relay log if both threads are stopped, whatever it changes. MariaDB
-     * always needs both threads stopped; MySQL only the one that the options concern.
+     * always needs both threads stopped; MySQL needs only the affected thread stopped.
      */
     void beginChange(boolean concernsReceiver, boolean concernsApplier) throws ServerException {
         if (server.isMariaDb() || (concernsReceiver && concernsApplier)) {

@@ -220,7 +220,7 @@ final class Commits {
         isSuperReadOnly = false;
     }
 
-    /** Replicas count as clients too, because their account is not an administrator's. */
+    /** {@code offline_mode} also disconnects replicas, because their account has no administrative privileges. */
     void setOffline(boolean isEnabled) {
         isOffline = isEnabled;
         if (isEnabled) {

@@ -31,7 +31,7 @@ final class Connection {
         void on(SimServer server) throws ServerException;
     }
 
-    /** A statement that may have to wait on the server. It must end the execution. */
+    /** A statement that may have to wait on the server. It must eventually complete or fail {@code execution}. */
     interface BlockingChange {
         void begin(SimServer server, StatementExecution execution);
     }
@@ -44,7 +44,7 @@ final class Connection {
     private final ModelEventQueue eventQueue;
     private final @Nullable SimServer server;
 
-    /** The incarnation of the server that accepted this connection. */
+    /** Identifies the server process that accepted this connection. The number changes when the server restarts. */
     private int sessionIncarnation = CLOSED;
 
     private Optional<BinlogStart> binlogStart = Optional.empty();
@@ -76,7 +76,7 @@ final class Connection {
             throw SimServer.exception(
                     ProbeFailure.Kind.SERVER_ERROR,
                     0,
-                    "Another call to " + key + " was under way for " + timeout.toMillis() + " ms");
+                    "Another call to " + key + " was still running after " + timeout.toMillis() + " ms");
         }
         isBusy = true;
         deadline = end;
@@ -205,14 +205,14 @@ final class Connection {
         return condition.test(target);
     }
 
-    /** Spends one round trip, and a login if necessary. Returns when the server has the request. */
+    /** Waits for one round trip, plus a login if necessary. Returns when the server has the request. */
     private SimServer sendRequest() throws ServerException {
         if (server == null) {
             throw unknownHost();
         }
         SimServer target = server;
         waitingSince = now();
-        // Like the real gateway, this does not charge latency to the call's timeout.
+        // As in the real gateway, network latency does not count towards the call's timeout.
         long latency = roundTrip(target);
         deadline += latency;
         long limit = sessionIncarnation == CLOSED

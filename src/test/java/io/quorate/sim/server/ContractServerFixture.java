@@ -25,13 +25,13 @@ interface ContractServerFixture extends AutoCloseable {
 
     InstanceKey key(int server);
 
-    /** Makes all servers running, empty and writable, with default settings and no source. */
+    /** Resets every server so that it is running, empty and writable, with default settings and no source. */
     void reset();
 
     /** Starts replication with GTID positioning. */
     void replicate(int replica, int source);
 
-    /** Sends an insert as an application's account, and returns without waiting for the reply. */
+    /** Sends an insert from an application account, and returns without waiting for the reply. */
     Supplier<Write.State> insert(int server, long row);
 
     /** The rows that a client sees. */

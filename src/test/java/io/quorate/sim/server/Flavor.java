@@ -2,7 +2,7 @@ package io.quorate.sim.server;
 
 import io.quorate.model.ServerVersion;
 
-/** The server products that the model knows. */
+/** The database products that the simulation supports. */
 public enum Flavor {
     MYSQL("8.0.31", "MySQL Community Server - GPL"),
     MARIADB("11.4.5-MariaDB-log", "MariaDB Server");

@@ -61,7 +61,7 @@ final class Gtids {
         return List.copyOf(other.sequences.keySet()).stream().allMatch(serverId -> containsAllOf(serverId, other));
     }
 
-    /** Whether this set has all of the other set's transactions that this server wrote. */
+    /** Whether this set contains every GTID in {@code other} that originated on the given server. */
     boolean containsAllOf(int serverId, Gtids other) {
         BitSet missing = (BitSet) other.sequencesOf(serverId).clone();
         missing.andNot(sequencesOf(serverId));

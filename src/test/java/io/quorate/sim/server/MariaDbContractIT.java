@@ -2,7 +2,7 @@ package io.quorate.sim.server;
 
 import io.quorate.sandbox.ServerDistribution;
 
-/** Runs the contract on real MariaDB. */
+/** Runs the {@link ServerContract} tests against real MariaDB servers. */
 class MariaDbContractIT extends ServerContract {
 
     @Override

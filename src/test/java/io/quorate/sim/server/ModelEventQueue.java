@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /**
- * The model's future events, and the calls that wait for them. Events run lazily, when a caller next reads or changes the
- * model. A timer is needed only while a call waits.
+ * The future events of the model (the simulated servers and network), and the calls that wait for them. Events
+ * run lazily, when a caller next reads or changes the model. A timer is needed only while a call waits.
  */
 final class ModelEventQueue {
 

@@ -2,7 +2,7 @@ package io.quorate.sim.server;
 
 import io.quorate.sandbox.ServerDistribution;
 
-/** Runs the contract on MySQL 8.4, because the 8.0 build that the tests use has no semi-sync plugins. */
+/** Runs {@link ServerContract} on MySQL 8.4, because the tests' 8.0 build has no semi-sync plugins. */
 class MySqlContractIT extends ServerContract {
 
     @Override

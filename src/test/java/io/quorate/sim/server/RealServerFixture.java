@@ -33,7 +33,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Real servers that all cases share. Their options match the defaults of {@link SimServer}. */
+/** Real servers shared by all contract tests. Their options match the defaults of {@link SimServer}. */
 final class RealServerFixture implements ContractServerFixture {
 
     private static final int READ_ONLY_ERROR = 1290;

@@ -17,7 +17,7 @@ final class Receiver {
 
     private enum Phase {
         STOPPED,
-        /** Waits for the source's greeting, which delays a stop. */
+        /** Waits for the source's handshake packet. A request to stop is delayed during this phase. */
         CONNECTING,
         /** Sleeps between two connection attempts. */
         SLEEPING,
@@ -44,7 +44,7 @@ final class Receiver {
     long errorAt;
     boolean isSemiSyncEnabled;
     boolean isSemiSyncActive;
-    /** Whether the thread has reached its present source since the server started. */
+    /** Whether the thread has connected to its current source since the server started. */
     boolean hasConnected;
 
     String sourceUuid = "";
@@ -154,13 +154,14 @@ final class Receiver {
         }
     }
 
-    /** The thread stays "running" until it has had neither an event nor a heartbeat for its timeout. */
+    /** The thread stays "running" until no event or heartbeat has arrived within its timeout. */
     private void awaitReadTimeout() {
         long since = server.now();
         silentSince = since;
         long idle = since - lastReceivedAt;
         if (idle >= timeout && heartbeat.toNanos() >= timeout) {
-            // With a lowered timeout, an idle thread has timed out before and reconnected with the normal one.
+            // The timeout is shorter than the heartbeat period, so a real idle thread would already have timed out
+            // and reconnected with the server's current timeout.
             timeout = TimeUnit.SECONDS.toNanos(server.netTimeout);
         }
         scheduleUnlessPhaseChanges(timeout - idle % heartbeat.toNanos(), () -> {
@@ -185,7 +186,7 @@ final class Receiver {
         return !server.network.isCut(server.name(), source.name());
     }
 
-    /** Does nothing while the source is silent. */
+    /** Does nothing while the source does not respond; the connection attempt then times out. */
     private void logIn() {
         SimServer source = source().orElse(null);
         if (channel.user.isEmpty() && !server.isMariaDb()) {

@@ -54,7 +54,7 @@ final class ReconnectCalls {
         return isConnected;
     }
 
-    /** Runs the trial login of a takeover. */
+    /** Runs the test login that a takeover makes, with a lowered timeout. */
     <T> T runTrialLogin(Connection.CallBody<T> login) throws ServerException {
         lowerNetTimeout(ServerGateway.TRIAL_CONNECT_TIMEOUT_SECONDS);
         return runAndRestoreTimeout(login);
@@ -152,7 +152,7 @@ final class ReconnectCalls {
         }
     }
 
-    /** Only MySQL records which account set the variable. */
+    /** Does nothing on MariaDB, because only MySQL records which account set the variable. */
     private boolean resetTimeoutIfStillLowered(long seconds, Duration timeout) throws ServerException {
         boolean isRestored = connection.await(
                 timeout,

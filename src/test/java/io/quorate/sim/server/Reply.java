@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of a call that did not block.
  *
- * @param elapsed how long the blocking call would have taken, had nothing changed meanwhile
+ * @param elapsed how long the equivalent blocking call would have taken if nothing had changed in the meantime
  */
 public record Reply<T>(@Nullable T value, @Nullable ServerException error, Duration elapsed) {
 

@@ -46,8 +46,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /**
- * The behavior of MySQL and MariaDB on which a failover relies. The same cases run on {@link SimServer} and on real servers, so
- * that the model cannot drift. Each case starts with a primary and two read-only replicas that have applied row 1.
+ * The behavior of MySQL and MariaDB on which a failover relies. The same tests run on {@link SimServer} and on real
+ * servers, so that the model cannot diverge from them. Each test starts with a primary and two read-only replicas that
+ * have applied row 1.
  *
  * <p>Assertions are soft, so that one run on real servers shows all differences.
  */
@@ -191,7 +192,7 @@ abstract class ServerContract {
 
         replicaA.startUntil("", until);
 
-        await("the SQL thread's stop", () -> !channel(replicaA).sqlThread().isRunning());
+        await("the SQL thread to stop", () -> !channel(replicaA).sqlThread().isRunning());
         softly.assertThat(servers.rows(REPLICA_A)).containsExactlyInAnyOrder(1L, 2L);
         softly.assertThat(channel(replicaA).executedCoordinates()).isEqualTo(until);
     }
@@ -547,7 +548,7 @@ abstract class ServerContract {
         softly.assertThat(failureOf(() -> primary.ping(SHORT_TIMEOUT))).contains(ProbeFailure.Kind.TIMEOUT);
         softly.assertThat(channel(replicaA).isReplicating()).isTrue();
         // MySQL reports the progress of its workers only every 300 ms.
-        await("no lag", () -> channel(replicaA).lag().equals(ReplicationLag.ofSeconds(0)));
+        await("a lag of zero", () -> channel(replicaA).lag().equals(ReplicationLag.ofSeconds(0)));
         softly.assertThat(replicaA.reconnectReplication("", SECOND)).isFalse();
         await("a connection error", () -> channel(replicaA).isFailingToConnect());
         softly.assertThat(channel(replicaA).ioError().number()).isEqualTo(2013);
@@ -584,13 +585,13 @@ abstract class ServerContract {
                 servers.fork(() -> failureOf(() -> secondConnection.stopReplication("", IO)));
 
         await(
-                "a pending stop",
+                "a pending STOP REPLICA",
                 () -> stop.isDone() || replicaA.clients().blockage(false).equals(Optional.of(Blockage.STOP_PENDING)));
         softly.assertThat(servers.tasks().waitFor(stop, SHORT_TIMEOUT)).isFalse();
         secondConnection.close();
         softly.assertThat(servers.tasks().await(stop)).contains(ProbeFailure.Kind.TIMEOUT);
         servers.resume(PRIMARY_INDEX);
-        await("the abandoned stop", () -> channel(replicaA).ioThread() == ThreadState.STOPPED);
+        await("the abandoned STOP REPLICA to take effect", () -> channel(replicaA).ioThread() == ThreadState.STOPPED);
     }
 
     @Test
@@ -615,7 +616,7 @@ abstract class ServerContract {
         CompletableFuture<Optional<ProbeFailure.Kind>> call =
                 servers.fork(() -> failureOf(() -> replicaA.setReadOnly(false, true)));
         await(
-                "the request",
+                "the statement to be sent",
                 () -> replicaA.replyWaitTime()
                         .filter(time -> time.compareTo(SHORT_TIMEOUT) > 0)
                         .isPresent());
@@ -684,13 +685,13 @@ abstract class ServerContract {
         ServerGateway secondConnection = connect(PRIMARY_INDEX);
         CompletableFuture<Integer> readOnly =
                 servers.fork(() -> errorOf(() -> secondConnection.setReadOnly(true, true, LONG_TIMEOUT)));
-        await("a pending SET", () -> primary.clients().isSetReadOnlyPending());
+        await("a pending SET read_only", () -> primary.clients().isSetReadOnlyPending());
 
         primary.clients().disconnect();
 
         softly.assertThat(outcome(write)).isEqualTo(UNKNOWN);
         softly.assertThat(servers.tasks().waitFor(readOnly, SECOND))
-                .as("KILL ends the wait")
+                .as("whether killing the client unblocks SET read_only")
                 .isEqualTo(isMariaDb());
         primary.setSemiSyncSource(false);
         softly.assertThat(servers.tasks().await(readOnly)).isZero();
@@ -844,12 +845,12 @@ abstract class ServerContract {
 
     private void awaitApplied(ServerGateway replica, ServerGateway source) throws ServerException {
         boolean isApplied = replica.awaitExecuted(executed(source), LONG_TIMEOUT);
-        assertThat(isApplied).as("caught up: %s", channel(replica)).isTrue();
+        assertThat(isApplied).as("the replica has caught up; its channel: %s", channel(replica)).isTrue();
     }
 
     private void awaitReceived(ServerGateway replica, ServerGateway source) throws ServerException {
         GtidSet all = executed(source);
-        await("the relay log", () -> {
+        await("the replica to receive all transactions", () -> {
             ReplicationStatus status = replica.readStatus();
             GtidSet received = status.channel("").orElseThrow().retrievedGtids().orElseThrow();
             return status.executed().orElseThrow().union(received).contains(all);

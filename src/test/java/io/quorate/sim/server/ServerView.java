@@ -42,7 +42,7 @@ final class ServerView {
         this.version = server.flavor().version();
     }
 
-    /** Empty on a read-only replica, where a probe does not read it. */
+    /** The start of the current binary log file. Empty on a read-only replica, where probes skip this value. */
     Optional<BinlogStart> binlogStart() {
         Binlog.File file = server.storage.binlog.current();
         return (server.commits.isReadOnly && server.channel.exists())

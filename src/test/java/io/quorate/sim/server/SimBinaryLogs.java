@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** The binary log files of a simulated server. Of the events, only those that hold a GTID are modelled. */
+/** The binary log files of a simulated server. Only GTID events are modelled. */
 record SimBinaryLogs(Connection connection) implements BinaryLogs {
 
     @Override
@@ -79,7 +79,7 @@ record SimBinaryLogs(Connection connection) implements BinaryLogs {
         connection.run(() ->
                 connection.executeBlocking(Statement.Kind.CHANGE_HISTORY, statement, (server, execution) -> {
                     if (server.commits.isReadOnly) {
-                        execution.fail(server.error(1290, "it is read-only"));
+                        execution.fail(server.error(1290, "the server is read-only"));
                     } else {
                         server.commits.commit(
                                 new Transaction(server.storage.nextId(), null, server.now()),

@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Channel settings as with a configured {@code ReplicationCredentialsQuery}: every server can supply the account. */
+/**
+ * The channel settings of a simulated server. Every server returns the replication credentials, as if
+ * {@code ReplicationCredentialsQuery} were configured.
+ */
 record SimChannelSettings(Connection connection) implements ChannelSettings {
 
     @Override

@@ -28,7 +28,10 @@ public final class SimClient {
         return send(target, null);
     }
 
-    /** Inserts this row. A replica that already has the row stops with error 1062. Use negative numbers. */
+    /**
+     * Inserts this row. A replica that already has the row stops with error 1062. Pass a negative row
+     * number, which cannot collide with a generated row.
+     */
     public Write write(SimServer target, long row) {
         return send(target, row);
     }
@@ -57,7 +60,7 @@ public final class SimClient {
         isPinned = true;
     }
 
-    /** The default: keeps its server until a write fails, then picks any writable server that it can reach. */
+    /** The default mode: the client uses one server until a write fails, then picks any reachable writable server. */
     public void useAnyWritable() {
         network.eventQueue.advance();
         isPinned = false;

@@ -196,7 +196,7 @@ public final class SimGateway implements ServerGateway {
         });
     }
 
-    /** Judges by what the server reports, as the JDBC gateway does, and not by the relay log itself. */
+    /** Uses the status that the server reports, as the JDBC gateway does, rather than the relay log itself. */
     private static boolean isRelayLogApplied(SimServer server) {
         Channel channel = server.channel;
         if (!channel.exists()) {
@@ -213,7 +213,7 @@ public final class SimGateway implements ServerGateway {
         return connection.call(timeout.plus(GRACE), () -> connection.await(timeout, server -> hasReached(server, set)));
     }
 
-    /** {@code MASTER_GTID_WAIT} compares only sequence numbers, and only with those that the server has replicated. */
+    /** {@code MASTER_GTID_WAIT} compares only sequence numbers, and ignores locally written transactions. */
     private static boolean hasReached(SimServer server, GtidSet set) {
         if (set.isEmpty() || !server.isMariaDb()) {
             return server.storage.executed().contains(set);

@@ -82,7 +82,7 @@ public final class SimNetwork {
         return List.copyOf(writes);
     }
 
-    /** @param row null for a row that no other write uses */
+    /** @param row the row's primary key, or null to generate a unique key */
     Write newWrite(SimServer server, @Nullable String client, @Nullable Long row) {
         long id = writes.size() + 1L;
         Write write = new Write(id, row == null ? id : row, server, client);
@@ -128,7 +128,7 @@ public final class SimNetwork {
         maxLatency = max.toNanos();
     }
 
-    /** Depends on the seed, the time and the link, but not on the order of simultaneous calls. */
+    /** The latency depends on the seed, the time and the link, but not on the order of simultaneous calls. */
     long latency(int link) {
         return new SplittableRandom(seed + 1_000_003 * eventQueue.now() + link).nextLong(minLatency, maxLatency + 1);
     }
@@ -137,7 +137,10 @@ public final class SimNetwork {
         listener = newListener;
     }
 
-    /** Sees a statement that a hung server executes when it resumes, although the caller has given up. The listener runs just before the statement takes effect, on any task, and must neither block nor throw. */
+    /**
+     * Sets the listener for statements that a hung server executes when it resumes, after the caller has given up. The
+     * listener runs just before the statement takes effect, on any task, and must neither block nor throw.
+     */
     public void onLateStatement(Consumer<Statement> newListener) {
         lateListener = newListener;
     }
@@ -150,7 +153,7 @@ public final class SimNetwork {
         return listener.before(statement);
     }
 
-    /** Reports the servers' own events. Events run lazily, so each line starts with the event's own time. */
+    /** Sets the listener for server events. Events run lazily, so each line starts with the event's simulated time. */
     public void onEvent(Consumer<String> newTrace) {
         trace = newTrace;
     }
@@ -161,7 +164,7 @@ public final class SimNetwork {
         }
     }
 
-    /** The calls that threw {@link UnmodelledCall}, which a future may have swallowed. */
+    /** The calls that threw {@link UnmodelledCall}. They are recorded because a future may swallow the error. */
     public List<String> unmodelledCalls() {
         return List.copyOf(unmodelledCalls);
     }

@@ -113,7 +113,7 @@ class SimNetworkTest {
         Write writeWithReusedGtid = client.write(primary);
         world.sleep(SECOND);
         assertThat(primary.instance().replicas())
-                .as("the replica has not noticed yet")
+                .as("the replica has not reconnected yet")
                 .isEmpty();
         world.sleep(Duration.ofSeconds(60));
 

@@ -23,7 +23,7 @@ import java.util.TreeMap;
  * One simulated server with one table. The public methods are for tests: they take effect at once, do not block, and are not
  * reported to the {@link StatementListener}. Quorate reaches the server through a {@link SimGateway}.
  *
- * <p>Configured values survive a restart, like those of an option file. Values that Quorate sets do not.
+ * <p>Values that a test configures survive a restart, as if set in an option file. Values that Quorate sets do not.
  */
 public final class SimServer {
 
@@ -97,7 +97,7 @@ public final class SimServer {
         return key;
     }
 
-    /** The host name, which also names the server's links. */
+    /** The host name, which also identifies the server in {@link SimNetwork#cut}. */
     public String name() {
         return key.host();
     }
@@ -167,7 +167,7 @@ public final class SimServer {
         });
     }
 
-    /** Waits for one acknowledgement, at {@code AFTER_SYNC}. */
+    /** Makes each commit wait for one acknowledgement, at the wait point {@code AFTER_SYNC}. */
     public void enableSemiSyncSource(Duration timeout) {
         network.eventQueue.change(() -> {
             startsAsSemiSyncSource = true;
@@ -196,7 +196,7 @@ public final class SimServer {
         }
     }
 
-    /** Applies from the next transaction on. */
+    /** Sets how long the SQL thread takes per transaction, starting with the next transaction. */
     public void setApplyTime(Duration perTransaction) {
         network.eventQueue.change(() -> channel.applier.applyTime = perTransaction);
     }
@@ -233,7 +233,7 @@ public final class SimServer {
         network.eventQueue.change(() -> clusterAlias = alias);
     }
 
-    /** False stands for {@code skip_replica_start}. */
+    /** Sets whether replication starts with the server. False corresponds to {@code skip_replica_start}. */
     public void setStartsReplication(boolean isOn) {
         startsReplication = isOn;
     }
@@ -269,7 +269,7 @@ public final class SimServer {
         endProcess(Status.KILLED);
     }
 
-    /** Ends the process and silences the host, so that connections time out. */
+    /** Ends the process and makes the host drop all packets, so that connections time out. */
     public void powerOff() {
         endProcess(Status.POWERED_OFF);
     }
@@ -414,7 +414,7 @@ public final class SimServer {
         return channel.receiver.state().isRunning() && channel.applier.isRunning();
     }
 
-    /** Whether the SQL thread has failed and is not running. A change of the source clears only the error. */
+    /** Whether the SQL thread has failed and is not running. Stays true after a change of source clears the error. */
     public boolean isApplierBroken() {
         network.eventQueue.advance();
         return channel.applier.hasEverFailed && !channel.applier.isRunning();

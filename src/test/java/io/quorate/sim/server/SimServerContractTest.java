@@ -2,7 +2,7 @@ package io.quorate.sim.server;
 
 import org.junit.jupiter.api.Nested;
 
-/** Runs the contract on the model. */
+/** Runs {@link ServerContract} on simulated servers. */
 class SimServerContractTest {
 
     @Nested

@@ -4,7 +4,8 @@ package io.quorate.sim.server;
  * A statement that changes a server.
  *
  * @param node the Quorate node that sent the statement
- * @param sentAtNanos one round trip before the statement arrives, or much earlier if the server hung or the link was cut
+ * @param sentAtNanos when the node sent the statement: normally one round trip before it arrives, but much earlier if
+ *     the server hung or the link was cut
  */
 public record Statement(String node, SimServer server, Kind kind, String text, long sentAtNanos) {
 

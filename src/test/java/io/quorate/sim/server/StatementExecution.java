@@ -3,7 +3,7 @@ package io.quorate.sim.server;
 import io.quorate.mysql.sql.ServerException;
 import org.jspecify.annotations.Nullable;
 
-/** A statement on the server. Like a real one, it keeps running after its caller has given up. */
+/** A statement running on a simulated server. Like a real statement, it keeps running after its caller has given up. */
 final class StatementExecution {
 
     private boolean isDone;

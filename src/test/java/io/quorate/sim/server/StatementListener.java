@@ -1,6 +1,6 @@
 package io.quorate.sim.server;
 
-/** Sees each statement that changes a server, just before the statement takes effect. */
+/** Is notified of each statement that changes a server, just before the statement takes effect. */
 public interface StatementListener {
 
     /** Runs on the caller's task and must not block. If this method throws, the statement has no effect. */

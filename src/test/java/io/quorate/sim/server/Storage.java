@@ -17,7 +17,7 @@ final class Storage {
     private final Gtids committed;
     /** MariaDB's {@code gtid_slave_pos}. */
     private @Nullable TransactionId slavePos;
-    /** MariaDB numbers its next transaction above this, and above everything in its binary log. */
+    /** MariaDB's next sequence number is higher than this value and than every number in its binary log. */
     private int sequenceFloor;
 
     Storage(Flavor flavor, int serverId) {

@@ -1,6 +1,9 @@
 package io.quorate.sim.server;
 
-/** Quorate made a call that the model does not implement. An error, so that Quorate's own handlers cannot hide it. */
+/**
+ * Quorate made a call that the model does not implement. This is an {@link Error} so that Quorate's
+ * exception handlers cannot hide it.
+ */
 public final class UnmodelledCall extends AssertionError {
 
     UnmodelledCall(String message) {

@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A client's attempt to insert one row, and what the client was told. */
+/** A client's attempt to insert one row, and the outcome that the client saw. */
 public final class Write {
 
     public enum State {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The node n1 leads n2 and n3. */
+/** Tests the monitor of node n1, which is the Raft leader. Nodes n2 and n3 are followers. */
 class HealthMonitorTest implements HealthMonitor.Host, MemberReports {
 
     private static final int MANY_TICKS = 300;

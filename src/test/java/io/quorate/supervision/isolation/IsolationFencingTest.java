@@ -41,7 +41,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The guard of a node in data center {@code east}, and the leader's release, on servers in memory. */
+/**
+ * Tests, on in-memory servers, how a node in data center {@code east} fences an isolated primary, and how the leader
+ * later releases the fence.
+ */
 class IsolationFencingTest {
     private static final String CLUSTER =
             "db1 primary dc=east semi-sync-active\n+ db2 dc=west\n+ db3 dc=north\n+ db4 dc=east";
@@ -61,10 +64,10 @@ class IsolationFencingTest {
     @CsvSource({
         "isolated, true, false, db2 db3, east, false",
         "policy off, false, false, db2 db3, east, true",
-        "only nodes lost, true, false, db4, east, true",
+        "remote replicas answer, true, false, db4, east, true",
         "one remote replica answers, true, false, db2, east, true",
-        "only replicas lost, true, true, db2 db3, east, true",
-        "primary elsewhere, true, false, db2 db3 db4, west, true"
+        "quorum is intact, true, true, db2 db3, east, true",
+        "primary in another data center, true, false, db2 db3 db4, west, true"
     })
     void fencesOnlyALocalPrimaryThatIsCutOff(
             String name,

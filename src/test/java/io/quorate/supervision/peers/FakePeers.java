@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 
-/** Three nodes that call each other directly, with clocks an hour apart. Node 0 leads. */
+/** Three nodes that call each other directly, with clocks an hour apart. Node 0 is the leader. */
 final class FakePeers {
 
     final List<FakeNode> nodes = new ArrayList<>();

@@ -46,7 +46,7 @@ public final class HealthRoutes {
         table.readOnLeader("routed-leader-check/:errorStatusCode", r -> leaderCheck(notLeader(r)));
         table.readLocal("headers", HealthRoutes::headers);
         table.changeLocal("reload-configuration", r -> reload(r.query("config")));
-        table.change("reload-cluster-alias", r -> refused("This API call has been retired: aliases are never stale"));
+        table.change("reload-cluster-alias", r -> refused("This API call has been retired: cluster aliases are updated automatically"));
     }
 
     private CompletionStage<ApiResponse> reload(String overlay) {
@@ -93,7 +93,7 @@ public final class HealthRoutes {
     private static final ApiResponse LEADER = ApiResponse.bare(Json.string("OK"));
 
     /**
-     * Asks for the current leadership instead of using a cached view, because two nodes must never both claim to be the
+     * Checks the current leadership instead of using a cached view, because two nodes must never both claim to be the
      * leader.
      */
     private ApiResponse leaderCheck(ApiResponse notLeader) {

@@ -121,10 +121,10 @@ public record RaftRoutes(Optional<LocalMember> localMember, ReadModel readModel)
         table.changeLocal(
                 "grab-election",
                 r -> completed(ApiResponse.error(
-                        "Unable to grab election: leadership is not grabbed in a raft setup; use raft-yield")));
+                        "Unable to grab election: a Raft node cannot seize leadership; use raft-yield")));
     }
 
-    /** A follower is unhealthy if it has not heard from a leader for longer than an election takes. */
+    /** A follower is unhealthy if it has had no contact with a leader for longer than an election takes. */
     private ApiResponse health(NodeClusterStatus status) {
         return isHealthy(status) ? ApiResponse.bare(Json.string("healthy")) : ApiResponse.error("unhealthy");
     }
@@ -180,7 +180,7 @@ public record RaftRoutes(Optional<LocalMember> localMember, ReadModel readModel)
     }
 
     private static BadRequest unknownMember(NodeCluster nodeCluster, String name) {
-        return new BadRequest("No Raft member is called '" + name + "'; there are "
+        return new BadRequest("No Raft member is called '" + name + "'; the members are "
                 + String.join(", ", addresses(nodeCluster.status())));
     }
 

@@ -84,7 +84,7 @@ public record BinlogRoutes(PathLookup lookup, Ports ports) {
     private static String requiredPattern(ApiRequest request) {
         String text = request.query("pattern");
         if (text.isEmpty()) {
-            throw new BadRequest("Missing pattern: the whole text of the event");
+            throw new BadRequest("Missing pattern: set ?pattern= to the full text of the event to find");
         }
         return text;
     }

@@ -63,7 +63,7 @@ public record InstanceQueryRoutes(Ports ports, PathLookup lookup, HttpSettings s
     private ApiResponse names(ApiRequest request) {
         Map<InstanceKey, String> names =
                 new TreeMap<>(ports.log().state().notes().unresolved());
-        return ApiResponse.ok("Names to use for " + names.size() + " instances", json -> {
+        return ApiResponse.ok("Unresolved host names are registered for " + names.size() + " instances", json -> {
             json.writeStartArray();
             for (Map.Entry<InstanceKey, String> entry : names.entrySet()) {
                 json.writeStartObject();

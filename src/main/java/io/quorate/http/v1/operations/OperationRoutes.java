@@ -145,7 +145,7 @@ public record OperationRoutes(PathLookup lookup, TopologyRenderer topologyRender
         }
         if (report instanceof OperationReport.Previewed previewed) {
             return ApiResponse.ok(
-                    "Nothing was changed. To do this, repeat the request with planId="
+                    "Nothing was changed. To run this plan, repeat the request with planId="
                             + previewed.preview().planId() + " in place of dryRun",
                     PreviewJson.of(previewed.preview()));
         }
@@ -168,7 +168,7 @@ public record OperationRoutes(PathLookup lookup, TopologyRenderer topologyRender
         if (!succeeded) {
             String moved = ended.moved().stream().map(InstanceKey::toString).collect(Collectors.joining(", "));
             return ApiResponse.error("Not done: " + ended.operation().describe() + ": " + errors
-                    + (moved.isEmpty() ? "" : "; moved before, and left there: " + moved));
+                    + (moved.isEmpty() ? "" : "; these replicas were already moved and were not moved back: " + moved));
         }
         InstanceKey key = keys.instance();
         String message = command.message()

@@ -66,6 +66,6 @@ public record AcknowledgeRoutes(PathLookup lookup, Acknowledgements acknowledgem
     }
 
     private static String message(long count, String subject) {
-        return message(count) + (count == 0 ? ": none of " + subject + " is left to acknowledge" : "");
+        return message(count) + (count == 0 ? ": " + subject + " has no unacknowledged recoveries" : "");
     }
 }

@@ -39,7 +39,7 @@ public record RecoveryRoutes(PathLookup lookup, Recoveries recoveries, HttpSetti
     private CompletionStage<ApiResponse> recover(ApiRequest request, boolean skipHooks) {
         if (request.planId().isPresent()) {
             throw new BadRequest(
-                    "A recovery does not accept planId, because it plans after stopping the I/O threads; nothing was done");
+                    "A recovery does not accept planId, because its plan is made only after the I/O threads are stopped; nothing was done");
         }
         CompletionStage<InstanceKey> failed = lookup.key(request);
         if (request.isDryRun()) {

@@ -89,12 +89,12 @@ public record TakeoverRoutes(PathLookup lookup, Recoveries recoveries, HttpSetti
         String errors = String.join("; ", result.errors());
         if (!result.isSuccessful() && result.successor().isPresent()) {
             return ApiResponse.error(
-                    command + ": successor promoted: " + result.successor().get() + "; but: " + errors,
+                    command + ": successor promoted: " + result.successor().get() + "; errors: " + errors,
                     recovery(ended.uid()));
         }
         return result.successor()
                 .map(key -> ApiResponse.ok(
-                        command + ": successor promoted: " + key + (errors.isEmpty() ? "" : "; but: " + errors),
+                        command + ": successor promoted: " + key + (errors.isEmpty() ? "" : "; errors: " + errors),
                         recovery(ended.uid())))
                 .orElseGet(() -> ApiResponse.error(
                         command + ": no successor promoted: Recovery attempted yet no replica promoted: " + errors,

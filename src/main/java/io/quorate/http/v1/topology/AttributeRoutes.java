@@ -37,7 +37,7 @@ public record AttributeRoutes(PathLookup lookup, InstanceMetadata instances, Clu
                 .thenApply(done -> ApiResponse.bare(json -> json.writeBoolean(true)));
     }
 
-    /** {@code ?valueMatch=} is text that the value contains. */
+    /** Lists the hosts that have the attribute. With {@code ?valueMatch=}, its value must contain that text. */
     private ApiResponse withAttribute(ApiRequest request) {
         String name = request.path("attr").strip();
         String contained = request.query("valueMatch");

@@ -75,7 +75,7 @@ public record ClusterRoutes(
                 .filter(seconds -> Math.abs(seconds) < MAX_EPOCH_SECONDS)
                 .map(Instant::ofEpochSecond)
                 .map(WallTime::toNodeTime)
-                .orElseThrow(() -> new BadRequest("Invalid at: '" + request.query("at") + "' is not a Unix timestamp"));
+                .orElseThrow(() -> new BadRequest("Invalid parameter at: '" + request.query("at") + "' is not a Unix timestamp"));
         String hint = lookup.hint(request);
         Optional<ClusterView> present = lookup.find(hint);
         String name = present.map(ClusterView::name).orElse(hint);
@@ -87,8 +87,8 @@ public record ClusterRoutes(
                                 .stream())
                 .toList();
         if (servers.isEmpty()) {
-            throw new BadRequest("No topology of cluster " + name + " was recorded by " + time
-                    + "; snapshot-topologies and SnapshotTopologiesIntervalHours record them");
+            throw new BadRequest("No topology of cluster " + name + " was recorded at or before " + time
+                    + "; to record topologies, call snapshot-topologies or set SnapshotTopologiesIntervalHours");
         }
         return ApiResponse.ok(
                 "Topology for cluster " + name + " at " + time, Json.string(new TopologySnapshotText(servers).tree()));

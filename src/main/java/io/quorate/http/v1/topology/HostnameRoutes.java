@@ -73,6 +73,6 @@ public record HostnameRoutes(Ports ports, PathLookup lookup, InstanceMetadata in
         return lookup.change(
                 request,
                 key -> instances.advertise(request, key, name),
-                key -> name.isEmpty() ? "Name to use for " + key + " removed" : key + " is called " + name);
+                key -> name.isEmpty() ? "Removed the host name that replicas use for " + key : "Replicas will connect to " + key + " as " + name);
     }
 }

@@ -42,7 +42,7 @@ public record PoolRoutes(PathLookup lookup, TopologyRenderer topologyRenderer, P
     private CompletionStage<ApiResponse> submit(ApiRequest request) {
         String pool = request.path("pool").strip();
         if (pool.isEmpty()) {
-            throw new BadRequest("Empty pool: expected submit-pool-instances/name?instances=host:port,host");
+            throw new BadRequest("Empty pool name: expected submit-pool-instances/name?instances=host:port,host");
         }
         List<String> names = Arrays.stream(request.query("instances").split(",", -1))
                 .map(String::strip)
@@ -118,7 +118,7 @@ public record PoolRoutes(PathLookup lookup, TopologyRenderer topologyRenderer, P
                 .orElseThrow(() -> new BadRequest(
                         "No instances found in GetInstancesMaxLag: no pool member in cluster " + cluster.name()
                                 + (request.has("pool") ? " and pool " + request.path("pool") : "")
-                                + " whose lag is known"));
+                                + " has a known lag"));
         return ApiResponse.ok(
                 "Heuristic pool lag of cluster " + cluster.name() + ": " + maxLag + "s", Json.number(maxLag));
     }

@@ -21,7 +21,7 @@ public record ProxyCheckRoutes(Ports ports, PathLookup lookup) {
         table.readAsync("replica-check/:clusterHint/:host/:port/:seconds", request -> {
             long seconds = request.asInteger(request.path("seconds"))
                     .filter(value -> value >= 0)
-                    .orElseThrow(() -> new BadRequest("Invalid lag limit: expected whole seconds, 0 or more"));
+                    .orElseThrow(() -> new BadRequest("Invalid lag limit: expected a non-negative whole number of seconds"));
             return answer(request, (check, key) -> check.replica(key, Duration.ofSeconds(seconds)));
         });
     }

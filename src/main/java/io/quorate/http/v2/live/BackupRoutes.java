@@ -36,7 +36,7 @@ import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Streams a backup out of the node and into it. */
+/** The API v2 routes that download a backup and restore an uploaded one. Both stream the data. */
 public final class BackupRoutes {
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupRoutes.class);
@@ -130,7 +130,7 @@ public final class BackupRoutes {
             throw new Rejected(
                     ProblemCode.INVALID_BODY,
                     "nothing was changed: " + e.getMessage(),
-                    "Send an intact file from quorate backup.");
+                    "Send an undamaged file that 'quorate backup' created.");
         } finally {
             if (hasPermit) {
                 restoring.release();

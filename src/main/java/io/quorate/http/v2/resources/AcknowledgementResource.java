@@ -75,7 +75,7 @@ record AcknowledgementResource(FleetLookup fleet, Acknowledgements acknowledgeme
                 + request.instance().stream().count();
         if (scopeCount != 1) {
             throw Rejected.field(
-                    "all", "or one of 'cluster' and 'instance' is needed; " + scopeCount + " of them are given");
+                    "all", "or 'cluster' or 'instance' is required; expected exactly one of them, but got " + scopeCount);
         }
         Acknowledgements.Note note = note(call, request.owner(), request.comment());
         return request.cluster()

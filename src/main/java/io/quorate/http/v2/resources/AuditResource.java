@@ -17,7 +17,7 @@ import java.util.Optional;
 final class AuditResource {
 
     private static final Query INSTANCE = Query.text("instance", "Only entries about this server.");
-    private static final Query TYPE = Query.text("type", "Only changes of that kind.");
+    private static final Query TYPE = Query.text("type", "Only entries of this type.");
 
     private final FleetLookup fleet;
     private final ReplicatedLog log;
@@ -28,7 +28,7 @@ final class AuditResource {
     }
 
     List<Endpoint> endpoints() {
-        return List.of(Endpoint.get("audit", "Who changed what, newest first")
+        return List.of(Endpoint.get("audit", "The audit log, newest first")
                 .takes(INSTANCE, TYPE)
                 .answersPage(AuditDocument.class)
                 .handledBy(this::audit));

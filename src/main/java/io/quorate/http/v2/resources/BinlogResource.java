@@ -88,7 +88,7 @@ final class BinlogResource {
     }
 
     private static String required(Call call, Query query) {
-        return call.query(query.name()).orElseThrow(() -> Rejected.parameter(query.name(), "", "a text"));
+        return call.query(query.name()).orElseThrow(() -> Rejected.parameter(query.name(), "", "a non-empty value"));
     }
 
     private CompletionStage<Reply> correlate(Call call) {
@@ -119,6 +119,6 @@ final class BinlogResource {
                 .map(render)
                 .orElseThrow(() -> checked.refusal()
                         .map(Rejected::of)
-                        .orElseGet(() -> new Rejected(REFUSED, "there is no answer")));
+                        .orElseGet(() -> new Rejected(REFUSED, "the log query returned no result")));
     }
 }

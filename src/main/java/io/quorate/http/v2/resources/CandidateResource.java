@@ -40,7 +40,7 @@ final class CandidateResource {
             "lag (the default): replicas for throttling an online schema change; rows: replicas to read row events from.",
             "lag",
             "rows");
-    private static final Query FILE = Query.text("file", "A file of its source's binary log.");
+    private static final Query FILE = Query.text("file", "A binary log file of the replica's source.");
     private static final Query POSITION = Query.number("position", "A position in that file.");
     private static final Query SECONDS = Query.number("seconds", "The timeout; 60 by default, at most 600.");
 

@@ -56,14 +56,14 @@ final class ClusterResource {
                         .answers(ClusterDocument.class)
                         .mayFail(UNKNOWN_CLUSTER)
                         .handledBy(call -> Reply.of(document(fleet.cluster(call.path("cluster"))))),
-                Endpoint.get("clusters/:cluster/instances", "A cluster's servers, by key")
+                Endpoint.get("clusters/:cluster/instances", "A cluster's servers, sorted by host and port")
                         .takes(InstanceFilter.TAG, InstanceFilter.STATE, InstanceFilter.TEXT)
                         .answersPage(InstanceDocument.class)
                         .mayFail(UNKNOWN_CLUSTER)
                         .handledBy(this::instances),
                 Endpoint.get(
                                 "clusters/:cluster/topology",
-                                "A cluster's live or recorded topology, as text and as links")
+                                "A cluster's live or recorded topology, as text and as replication links")
                         .takes(AT)
                         .answers(TopologyDocument.class)
                         .mayFail(UNKNOWN_CLUSTER, NOT_RECORDED)
@@ -155,7 +155,7 @@ final class ClusterResource {
         try {
             return WallTime.toNodeTime(OffsetDateTime.parse(text).toInstant());
         } catch (DateTimeParseException e) {
-            throw Rejected.parameter(AT.name(), text, "a time as 2026-05-01T10:00:00Z");
+            throw Rejected.parameter(AT.name(), text, "a time such as 2026-05-01T10:00:00Z");
         }
     }
 
@@ -166,7 +166,7 @@ final class ClusterResource {
                 .filter(document -> !document.links().isEmpty())
                 .findFirst()
                 .orElseThrow(() ->
-                        new Rejected(NOT_RECORDED, "no topology of " + cluster.name() + " was recorded by " + time));
+                        new Rejected(NOT_RECORDED, "no topology of " + cluster.name() + " was recorded at or before " + time));
     }
 
     private TopologyDocument tree(ClusterView cluster) {

@@ -32,7 +32,7 @@ final class ImportResource {
     List<Endpoint> endpoints() {
         return List.of(Endpoint.post("imports", "Imports the state of orchestrator or ham4db")
                 .takes(ImportRequest.class)
-                .takes(Query.flag("replace", "Lets the source win where it differs from the stored state."))
+                .takes(Query.flag("replace", "Overwrites stored entries that differ from the imported ones."))
                 .answers(ImportReport.class)
                 .mayFail(ProblemCode.REFUSED_BY_STATE)
                 .supportsDryRun()

@@ -73,7 +73,7 @@ record InstanceDowntimeResource(FleetLookup fleet, Downtimes downtimes) {
         return fleet.key(call.path("instance"))
                 .thenApply(key -> current.apply(key)
                         .map(Reply::of)
-                        .orElseThrow(() -> new Rejected(NOT_SET, "not set on " + key)));
+                        .orElseThrow(() -> new Rejected(NOT_SET, "the requested downtime or maintenance lock is not set on " + key)));
     }
 
     private Optional<DowntimeDocument> downtime(InstanceKey key) {

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 /** Reads and lists the known servers. */
 final class InstanceResource {
 
-    private static final Query CLUSTER = Query.text("cluster", "Servers of that cluster: its name, alias or a server.");
+    private static final Query CLUSTER = Query.text("cluster", "Filters by cluster name, alias or member server.");
 
     private final FleetLookup fleet;
     private final HttpSettings settings;
@@ -41,7 +41,7 @@ final class InstanceResource {
 
     List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.get("instances", "Servers, by key")
+                Endpoint.get("instances", "Servers, sorted by host and port")
                         .takes(CLUSTER, InstanceFilter.TAG, InstanceFilter.STATE, InstanceFilter.TEXT)
                         .answersPage(InstanceDocument.class)
                         .mayFail(UNKNOWN_CLUSTER)
@@ -71,7 +71,7 @@ final class InstanceResource {
             Collection<ClusterView> clusters,
             Predicate<FleetLookup.KnownServer> filter) {
         Set<InstanceKey> listed = new HashSet<>();
-        List<FleetLookup.KnownServer> knownServer = clusters.stream()
+        List<FleetLookup.KnownServer> servers = clusters.stream()
                 .flatMap(InstanceResource::members)
                 .filter(filter)
                 .sorted(Comparator.comparing((FleetLookup.KnownServer server) ->
@@ -81,7 +81,7 @@ final class InstanceResource {
                 .toList();
         return Paging.page(
                 call,
-                knownServer,
+                servers,
                 server -> server.member().key(),
                 Comparator.naturalOrder(),
                 InstanceResource::ofCursor,

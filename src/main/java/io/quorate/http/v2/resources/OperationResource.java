@@ -52,7 +52,7 @@ record OperationResource(FleetLookup fleet, Services services) {
         OperationRequest request = call.body(OperationRequest.class);
         OperationKind kind = OperationCatalog.named(request.operation());
         if (request.target().isPresent() && kind.target().isEmpty()) {
-            throw Rejected.field("target", "is given; " + kind.name() + " takes none");
+            throw Rejected.field("target", "is given, but " + kind.name() + " takes no target");
         }
         CompletionStage<Optional<InstanceKey>> target = fleet.optionalKey("target", request.target());
         return fleet.key("instance", request.instance())

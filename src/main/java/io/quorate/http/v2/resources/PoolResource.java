@@ -46,7 +46,7 @@ record PoolResource(FleetLookup fleet, Pools pools) {
                         .mayFail(UNRESOLVABLE_NAME)
                         .supportsDryRun()
                         .handledAsyncBy(this::put),
-                Endpoint.delete(pool, "Removes a pool; nothing happens when there is none")
+                Endpoint.delete(pool, "Removes a pool, if it exists")
                         .answersNothing()
                         .supportsDryRun()
                         .handledAsyncBy(this::remove),

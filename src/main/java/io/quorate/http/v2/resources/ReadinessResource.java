@@ -44,7 +44,7 @@ final class ReadinessResource {
                         .answers(WhyDocument.class)
                         .mayFail(UNKNOWN_CLUSTER)
                         .handledBy(call -> of(call, ReadinessQueries::why)),
-                Endpoint.get("nodes", "The status and probe share of each node")
+                Endpoint.get("nodes", "Each node's status and share of the probed servers")
                         .answers(NodesDocument.class)
                         .handledBy(call -> Reply.of(NodesDocument.of(
                                 ports.recovery().readinessQueries().nodes()))),
@@ -58,6 +58,6 @@ final class ReadinessResource {
         ClusterView cluster = fleet.cluster(call.path("cluster"));
         return query.apply(ports.recovery().readinessQueries(), cluster)
                 .map(Reply::of)
-                .orElseThrow(() -> new Rejected(UNKNOWN_CLUSTER, "this node watches no servers (quorate kv)"));
+                .orElseThrow(() -> new Rejected(UNKNOWN_CLUSTER, "this node runs as 'quorate kv' and monitors no servers"));
     }
 }

@@ -43,7 +43,7 @@ record RecoveryResource(FleetLookup fleet, Recoveries recoveries) {
     private static final Query ACKNOWLEDGED = Query.flag("acknowledged", "Whether the recovery is acknowledged.");
     private static final Query STATE = Query.oneOf(
             "state",
-            "running; ended; active: it blocks others now; successful; failed.",
+            "Filters by state. An active recovery is one that currently blocks other recoveries.",
             "running",
             "ended",
             "active",
@@ -199,7 +199,7 @@ record RecoveryResource(FleetLookup fleet, Recoveries recoveries) {
                         candidate,
                         (failed, promoted) -> recoveries.recover(
                                 call, failed, promoted, request.skipHooks().orElse(false)))
-                .thenCompose(done -> done)
+                .thenCompose(stage -> stage)
                 .thenApply(done -> done.promoted()
                         .map(key -> Reply.of(new Recovered(key.toString(), done.message())))
                         .orElseThrow(() -> new Rejected(NOT_RECOVERED, done.message())));

@@ -34,8 +34,8 @@ import java.util.function.Predicate;
 /** Host attributes, cluster domains, access tokens and topology snapshots. */
 record RegistrationResource(FleetLookup fleet, Services services, TokenGenerator tokenGenerator) {
 
-    private static final Query NAME = Query.text("name", "Attributes of that name.");
-    private static final Query CONTAINS = Query.text("contains", "Attributes whose value contains this.");
+    private static final Query NAME = Query.text("name", "Only attributes with this name.");
+    private static final Query CONTAINS = Query.text("contains", "Only attributes whose value contains this text.");
 
     List<Endpoint> endpoints() {
         String domain = "clusters/:cluster/domain-instance";

@@ -56,7 +56,7 @@ final class ServerQueryResource {
                                                 .errantLogs(knownServer.member().key())))),
                 Endpoint.get(
                                 "instances/:instance/restart-statements",
-                                "Wraps a statement in those that stop and restart replication")
+                                "The SQL that stops replication, runs a statement and restarts replication")
                         .takes(STATEMENT)
                         .answers(Told.class)
                         .mayFail(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME, REFUSED)

@@ -47,7 +47,7 @@ record TagResource(FleetLookup fleet, Tags tags) {
                         .supportsDryRun()
                         .conditional()
                         .handledAsyncBy(this::put),
-                Endpoint.delete(path + "/:tag", "Removes a tag; nothing happens when there is none")
+                Endpoint.delete(path + "/:tag", "Removes a tag, if it exists")
                         .answersNothing()
                         .mayFail(UNRESOLVABLE_NAME)
                         .supportsDryRun()
@@ -84,7 +84,7 @@ record TagResource(FleetLookup fleet, Tags tags) {
     private CompletionStage<Reply> put(Call call) {
         String name = call.path("tag");
         if (!NAME.matcher(name).matches()) {
-            throw Rejected.parameter("tag", name, "1 to 128 characters without blanks and none of = , ~ !");
+            throw Rejected.parameter("tag", name, "1 to 128 characters, excluding whitespace and = , ~ !");
         }
         String value = call.body(TagRequest.class).value().strip();
         if (value.length() > 1_024) {

@@ -104,7 +104,7 @@ public record ForgetErrant(InstanceKey key) implements Operation {
                 : Optional.of(new Refusal(
                                 RefusalCode.WRONG_STATE,
                                 key + " has replicas, which need its binary logs: " + replicas,
-                                "move them away first")
+                                "move them to another source first")
                         .because(Cause.HAS_REPLICAS.of(key, replicas.size())));
     }
 

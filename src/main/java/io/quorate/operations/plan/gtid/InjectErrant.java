@@ -86,7 +86,7 @@ public record InjectErrant(InstanceKey key, int limit) implements Operation {
                 .primary()
                 .map(member -> planContext.requireReachable(member.key()))
                 .orElseGet(() -> Checked.refused(
-                        Refusal.of(RefusalCode.NOBODY, "The cluster of " + key + " has no primary to commit them on")
+                        Refusal.of(RefusalCode.NOBODY, "The cluster of " + key + " has no primary to inject empty transactions on")
                                 .because(Cause.NO_WRITABLE_PRIMARY.of())));
     }
 
@@ -114,7 +114,7 @@ public record InjectErrant(InstanceKey key, int limit) implements Operation {
                                             FIRST_VERSION_WITH_TAGS[2])
                     ? Optional.of(Refusal.of(
                             RefusalCode.NO_GTID,
-                            primary.key() + " is too old for the tags in "
+                            primary.key() + " is too old for the tagged GTIDs in "
                                     + errantTransactions.errant().toLine()))
                     : Optional.empty();
         }

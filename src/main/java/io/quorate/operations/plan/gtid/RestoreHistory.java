@@ -20,7 +20,7 @@ import java.util.Optional;
  * Completes a {@link ForgetErrant} that was interrupted after the binary logs were deleted: sets
  * {@code gtid_purged} and starts replication.
  *
- * @param kept the GTIDs that were saved before the reset
+ * @param kept the GTIDs to restore, which were saved before the reset
  */
 public record RestoreHistory(InstanceKey key, OracleGtidSet kept) implements Operation {
 

@@ -78,8 +78,9 @@ record BinlogServerDetour(InstanceKey replica, InstanceKey via, InstanceKey targ
     }
 
     /**
-     * Plans the second move, from {@code via} to its binlog server. Unlike {@code Repoint}, this cannot check that the
-     * binlog server has reached the replica's coordinates, because those are known only after the first move.
+     * Plans the second move, from the binlog server's source to the binlog server. Unlike {@code Repoint}, this cannot
+     * check that the binlog server has reached the replica's coordinates, because those are known only after the first
+     * move.
      */
     private PlanningResult planRepoint(PlanContext next) {
         return next.requireReplica(replica)
@@ -108,12 +109,12 @@ record BinlogServerDetour(InstanceKey replica, InstanceKey via, InstanceKey targ
                 .map(r -> observation.withInstance(r.instance()
                         .withChannels(r.instance().channels().stream()
                                 .map(channel ->
-                                        channel.name().equals(r.channel().name()) ? target(channel) : channel)
+                                        channel.name().equals(r.channel().name()) ? channelAfterFirstMove(channel) : channel)
                                 .toList())))
                 .orElse(observation);
     }
 
-    private ReplicationChannel target(ReplicationChannel channel) {
+    private ReplicationChannel channelAfterFirstMove(ReplicationChannel channel) {
         return channel.withSourceAndThreads(via, channel.ioThread(), channel.sqlThread());
     }
 }

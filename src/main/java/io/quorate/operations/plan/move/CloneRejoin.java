@@ -137,7 +137,7 @@ record CloneRejoin(Rejoin rejoin) {
                 ? Optional.of(new Refusal(
                         RefusalCode.WRONG_STATE,
                         rejoin.server()
-                                + " replicates from several sources, and a clone would erase the data of the others",
+                                + " replicates from several sources, and a clone would erase the other sources' data",
                         "remove its other channels first, or " + RESTORE_REMEDY))
                 : Optional.empty();
     }
@@ -150,7 +150,7 @@ record CloneRejoin(Rejoin rejoin) {
                 : Optional.of(new Refusal(
                         RefusalCode.WRONG_STATE,
                         successor.key() + " is neither writable nor replicating: its data may be stale",
-                        "name the primary"));
+                        "specify the primary as the target"));
     }
 
     private Optional<Refusal> checkDonorAvailable(Pair pair, PlanContext planContext) {

@@ -47,7 +47,7 @@ public record Detach(InstanceKey replica) implements Operation {
                 .check(r -> r.source().isDetached()
                         ? Optional.of(Refusal.of(
                                         RefusalCode.WRONG_STATE,
-                                        replica + " is detached already, from "
+                                        replica + " is already detached from "
                                                 + r.source().reattached())
                                 .because(Cause.ALREADY_DETACHED.of(replica)))
                         : Optional.empty())

@@ -46,7 +46,7 @@ record GtidMove(Replica replica, Instance source) {
                 Optional.of(new Refusal(
                                 RefusalCode.NO_GTID,
                                 replica.key() + " replicates by file and position",
-                                "enable-gtid first, or move it by position")
+                                "run enable-gtid first, or move it by position")
                         .because(Cause.GTID_INCOMPATIBLE.of(replica.key(), source.key())));
             case ORACLE_GTID ->
                 source.gtid().supportsOracleGtid()

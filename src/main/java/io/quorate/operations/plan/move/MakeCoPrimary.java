@@ -122,7 +122,7 @@ public record MakeCoPrimary(InstanceKey replica) implements Operation {
             return Optional.of(new Refusal(
                             RefusalCode.WRONG_STATE,
                             primary.key() + " replicates from " + upstream.get() + ": it is not a primary",
-                            "take-master swaps the two")
+                            "use take-master to swap the replica with its source")
                     .because(Cause.NOT_A_PRIMARY.of(primary.key())));
         }
         boolean isWritable =
@@ -131,7 +131,7 @@ public record MakeCoPrimary(InstanceKey replica) implements Operation {
                 ? Optional.of(new Refusal(
                                 RefusalCode.WRONG_STATE,
                                 primary.key() + " is a co-primary of " + upstream.get() + ", which is writable",
-                                "set-read-only " + upstream.get() + " first")
+                                "run set-read-only " + upstream.get() + " first")
                         .because(Cause.WRITABLE_CO_PRIMARY.of(primary.key(), upstream.get())))
                 : Optional.empty();
     }

@@ -73,7 +73,7 @@ public record MakeLocalSource(InstanceKey replica) implements Operation {
 
     private PlanningResult withRemedy(Refusal refusal) {
         return refusal.code() == RefusalCode.NO_GTID
-                ? new Refusal(refusal.code(), refusal.reason(), "take-master swaps the two by position")
+                ? new Refusal(refusal.code(), refusal.reason(), "use take-master to swap the replica with its source")
                         .because(refusal.causes())
                 : refusal;
     }

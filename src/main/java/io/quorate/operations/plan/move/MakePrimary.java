@@ -67,14 +67,14 @@ public record MakePrimary(InstanceKey replica) implements Operation {
             return Optional.of(new Refusal(
                             RefusalCode.WRONG_STATE,
                             r.source() + " is reachable and is still the primary",
-                            "graceful-master-takeover replaces a running primary without loss")
+                            "use graceful-master-takeover to replace a running primary without data loss")
                     .because(Cause.SOURCE_REACHABLE.of(r.source())));
         }
         return source.flatMap(Member::instance).filter(Instance::isReplica).isPresent()
                 ? Optional.of(new Refusal(
                                 RefusalCode.WRONG_STATE,
                                 r.source() + " is not the primary but a replica itself",
-                                "make-local-master takes over from it")
+                                "use make-local-master to replace an intermediate source")
                         .because(Cause.SOURCE_IS_REPLICA.of(r.source())))
                 : Optional.empty();
     }
@@ -100,7 +100,7 @@ public record MakePrimary(InstanceKey replica) implements Operation {
                                                 .get()
                                                 .subtract(executed.get())
                                                 .toLine(),
-                                "make that one the primary, or use recover")
+                                "make that replica the primary, or use recover")
                         .because(Cause.SIBLING_AHEAD.of(replica, sibling.key())));
             }
         }

@@ -27,7 +27,7 @@ public record MatchReplicas(InstanceKey source, InstanceKey below, String patter
     @Override
     public String describe() {
         return "match the replicas of " + source + " below " + below
-                + (pattern.isEmpty() ? "" : ", those matching '" + pattern + "'");
+                + (pattern.isEmpty() ? "" : ", only those matching '" + pattern + "'");
     }
 
     @Override

@@ -25,7 +25,7 @@ public record MatchReplicasUp(InstanceKey source, String pattern) implements Ope
     @Override
     public String describe() {
         return "match the replicas of " + source + " below its source"
-                + (pattern.isEmpty() ? "" : ", those matching '" + pattern + "'");
+                + (pattern.isEmpty() ? "" : ", only those matching '" + pattern + "'");
     }
 
     @Override

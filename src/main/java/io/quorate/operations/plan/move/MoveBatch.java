@@ -127,7 +127,7 @@ final class MoveBatch {
             for (Map.Entry<InstanceKey, String> entry : skipped.entrySet()) {
                 reasons.add(entry.getKey() + ": " + entry.getValue());
             }
-            return Refusal.of(firstCode, "none of them can be moved: " + String.join("; ", reasons))
+            return Refusal.of(firstCode, "none of the replicas can be moved: " + String.join("; ", reasons))
                     .because(Cause.NONE_MOVABLE.of(skipped.size()))
                     .because(firstCauses);
         }

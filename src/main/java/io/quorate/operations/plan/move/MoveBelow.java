@@ -99,7 +99,7 @@ public record MoveBelow(InstanceKey replica, InstanceKey sibling) implements Ope
         List<Step> finalSteps =
                 PositionMove.changeSource(r, sibling, new Position.EndOfLog(sibling), planContext.policy());
         Plan plan = Plan.of(
-                        Stage.of("Stop both", PositionMove.stopAndRead(r), PositionMove.stopAndRead(s)),
+                        Stage.of("Stop replication on both servers", PositionMove.stopAndRead(r), PositionMove.stopAndRead(s)),
                         Stage.of(
                                 "Bring both replicas to the same position",
                                 align(r, s, planContext, List.of()),
@@ -114,10 +114,10 @@ public record MoveBelow(InstanceKey replica, InstanceKey sibling) implements Ope
         return new PlanningResult.Ready(plan, Prediction.of(replica, sibling).withRisks(risks(s)));
     }
 
-    private static ServerSteps align(Replica one, Replica other, PlanContext planContext, List<Step> finalSteps) {
-        List<Step> steps = new ArrayList<>(PositionMove.runUntil(one, other.executedPosition(), planContext.policy()));
+    private static ServerSteps align(Replica replica, Replica other, PlanContext planContext, List<Step> finalSteps) {
+        List<Step> steps = new ArrayList<>(PositionMove.runUntil(replica, other.executedPosition(), planContext.policy()));
         steps.addAll(finalSteps);
-        return new ServerSteps(one.key(), FailurePolicy.ABORT, steps);
+        return new ServerSteps(replica.key(), FailurePolicy.ABORT, steps);
     }
 
     /** Adds steps that restart the other replica in the same stage, because it was stopped only for this move. */

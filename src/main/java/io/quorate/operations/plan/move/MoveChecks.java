@@ -43,7 +43,7 @@ final class MoveChecks {
         return planContext.topology().isAncestor(replica, source)
                 ? Optional.of(new Refusal(
                                 RefusalCode.RING,
-                                source + " replicates from " + replica + ", directly or through others",
+                                source + " replicates from " + replica + ", directly or indirectly",
                                 "move " + source + " out of that subtree first")
                         .because(Cause.DESCENDANT.of(source, replica)))
                 : Optional.empty();
@@ -83,7 +83,7 @@ final class MoveChecks {
                 return Optional.of(new Refusal(
                         RefusalCode.CANNOT_REPLICATE,
                         replica.key() + " and " + member.key() + " both have " + shared.get(),
-                        "give " + replica.key() + " a new one: set server_id, or delete auto.cnf and restart for a new"
+                        "give " + replica.key() + " a new ID: set server_id, or delete auto.cnf and restart for a new"
                                 + " server_uuid"));
             }
         }
@@ -150,7 +150,7 @@ final class MoveChecks {
                             replica.key() + " does not replicate: its I/O thread is "
                                     + replica.channel().ioThread() + ", its SQL thread "
                                     + replica.channel().sqlThread(),
-                            "a move by position needs both to run")
+                            "a move by position needs both threads running")
                     .because(Cause.NOT_REPLICATING.of(replica.key())));
         }
         Duration maxLag = planContext.policy().thresholds().maintenanceLag();

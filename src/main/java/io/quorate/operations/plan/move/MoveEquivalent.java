@@ -95,7 +95,7 @@ public record MoveEquivalent(InstanceKey replica, InstanceKey below) implements 
                 : Optional.of(new Refusal(
                         RefusalCode.WRONG_STATE,
                         replica.key() + " is replicating, so its position keeps changing",
-                        "relocate it, or stop-replica first"));
+                        "relocate it, or run stop-replica first"));
     }
 
     private Checked<Destination> findDestination(Replica r, Instance target, PlanContext planContext) {

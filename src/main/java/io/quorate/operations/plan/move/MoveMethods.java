@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Chooses how to move a replica. An operation asks twice: with the last known topology, to decide which servers to lock
- * and probe, and again after those probes, to build the plan.
+ * Chooses how to move a replica. Each operation calls this class twice: with the last known topology, to decide which
+ * servers to lock and probe, and again after those probes, to build the plan.
  */
 final class MoveMethods {
 

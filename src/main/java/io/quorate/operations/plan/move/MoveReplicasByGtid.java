@@ -23,7 +23,7 @@ public record MoveReplicasByGtid(InstanceKey source, InstanceKey below, String p
     @Override
     public String describe() {
         return "move the replicas of " + source + " below " + below + " by GTID"
-                + (pattern.isEmpty() ? "" : ", those matching '" + pattern + "'");
+                + (pattern.isEmpty() ? "" : ", only those matching '" + pattern + "'");
     }
 
     @Override

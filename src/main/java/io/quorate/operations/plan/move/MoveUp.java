@@ -37,7 +37,7 @@ public record MoveUp(InstanceKey replica) implements Operation {
 
     @Override
     public String describe() {
-        return "move " + replica + " up, beside its source";
+        return "move " + replica + " up one level";
     }
 
     @Override
@@ -112,7 +112,7 @@ public record MoveUp(InstanceKey replica) implements Operation {
         InstanceKey grandparent = chain.grandparent().key();
         Plan plan = Plan.of(
                         Stage.of(
-                                "Stop both",
+                                "Stop replication on both servers",
                                 PositionMove.stopAndReadLogEnd(intermediate),
                                 ServerSteps.of(replica, FailurePolicy.ABORT, r.stop())),
                         Stage.of(

@@ -35,7 +35,7 @@ record PseudoGtidMove(Replica replica, Instance source) {
                 .check(m -> Replica.checkNotGroupSecondary(replica.instance()))
                 .check(m -> MoveChecks.checkDifferentGroup(replica.instance(), source))
                 .check(m -> MoveChecks.checkNoCycle(planContext, replica.key(), source.key()))
-                .check(m -> MoveChecks.checkKeepsGtid(replica, "matching"))
+                .check(m -> MoveChecks.checkKeepsGtid(replica, "Pseudo-GTID matching"))
                 .check(m -> checkPatternConfigured(planContext))
                 .check(m -> checkNotBinlogServer(source))
                 .check(m -> MoveChecks.checkCompatible(planContext, replica.instance(), source))

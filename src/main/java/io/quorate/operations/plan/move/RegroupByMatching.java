@@ -18,7 +18,7 @@ public record RegroupByMatching(InstanceKey source) implements Operation {
 
     @Override
     public String describe() {
-        return "regroup the replicas of " + source + " below the best of them by matching logs";
+        return "regroup the replicas of " + source + " below the best of them by Pseudo-GTID";
     }
 
     @Override

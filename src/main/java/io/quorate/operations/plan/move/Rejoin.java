@@ -160,7 +160,7 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
             return Optional.of(new Refusal(
                     RefusalCode.OWN_TRANSACTIONS,
                     key + " has executed up to " + errant + ", and the binary log of "
-                            + pair.successor().key() + " does not prove that it has too",
+                            + pair.successor().key() + " does not show that it has these transactions too",
                     "keep it read-only, compare their binary logs (mariadb-binlog), and restore"
                             + " it from a backup"));
         }
@@ -168,8 +168,8 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
                 RefusalCode.OWN_TRANSACTIONS,
                 key + " has transactions that " + pair.successor().key() + " never had: " + errant,
                 "keep it read-only, and save them: quorate-client export-transactions " + ShellWord.of(key)
-                        + " prints them as SQL; apply to the primary what is still wanted, then rejoin it with --clone,"
-                        + " which deletes all its data"));
+                        + " prints them as SQL; apply the ones you need to the primary, then rejoin the server with"
+                        + " --clone, which deletes all its data"));
     }
 
     /**
@@ -388,7 +388,7 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
         }
         if (accountSource.isEmpty() && !pair.rejoining().replicationCredentialsAvailable()) {
             risks.add(below + " has no running replica whose replication account could be used; " + server
-                    + " needs its own");
+                    + " needs its own account");
         }
         List<ScheduledEvents.Name> running = pair.rejoining().events().running();
         if (!running.isEmpty()
@@ -398,8 +398,7 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
         }
         int replicas = planContext.replicasOf(server).size();
         if (replicas > 0) {
-            risks.add(Plurals.of(replicas, "replica") + " of " + server + (replicas == 1 ? " comes" : " come")
-                    + " with it");
+            risks.add(Plurals.of(replicas, "replica") + " of " + server + " will rejoin with it");
         }
         return risks;
     }

@@ -78,7 +78,7 @@ public record Relocate(InstanceKey replica, InstanceKey below) implements Operat
                         replica + " replicates by file and position from " + r.source() + ", and " + below
                                 + " is neither its sibling nor its source's source: the matching binlog"
                                 + " coordinates are unknown",
-                        "move it step by step, or enable-gtid")
+                        "move it step by step, or run enable-gtid")
                 .because(Cause.NO_MOVE_METHOD.of(replica, below));
     }
 }

@@ -32,7 +32,7 @@ public record RelocateReplicas(InstanceKey source, InstanceKey below, String pat
     @Override
     public String describe() {
         return "relocate the replicas of " + source + " below " + below
-                + (pattern.isEmpty() ? "" : ", those matching '" + pattern + "'");
+                + (pattern.isEmpty() ? "" : ", only those matching '" + pattern + "'");
     }
 
     @Override
@@ -102,7 +102,7 @@ public record RelocateReplicas(InstanceKey source, InstanceKey below, String pat
                                     "it replicates by file and position",
                                     method.isPresent() && !needsUnreachableSource(method.get(), planContext)
                                             ? "relocate it separately, which stops replication on " + below
-                                            : "enable-gtid, or move it step by step")
+                                            : "run enable-gtid, or move it step by step")
                             .because(Cause.NO_MOVE_METHOD.of("replicas of " + source, below)));
         }
     }

@@ -27,7 +27,7 @@ import java.util.Optional;
  * binlog servers. Without GTIDs the replica continues at the same coordinates, so the caller must ensure that the new
  * source has the same binary log. The source may be unreachable.
  *
- * @param below empty for the current source
+ * @param below the source to point the replica at; empty for its current source
  */
 public record Repoint(InstanceKey replica, Optional<InstanceKey> below) implements Operation {
 

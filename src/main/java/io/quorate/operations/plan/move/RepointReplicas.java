@@ -23,7 +23,7 @@ public record RepointReplicas(InstanceKey source, InstanceKey below, String patt
     @Override
     public String describe() {
         return "repoint the replicas of " + source + " at " + below
-                + (pattern.isEmpty() ? "" : ", those matching '" + pattern + "'");
+                + (pattern.isEmpty() ? "" : ", only those matching '" + pattern + "'");
     }
 
     @Override

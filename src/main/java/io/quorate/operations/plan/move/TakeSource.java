@@ -130,7 +130,7 @@ public record TakeSource(InstanceKey replica) implements Operation {
                 PositionMove.changeSource(source, replica, new Position.EndOfLog(replica), planContext.policy());
         return Plan.of(
                         Stage.of(
-                                "Stop both",
+                                "Stop replication on both servers",
                                 PositionMove.stopAndReadLogEnd(source),
                                 ServerSteps.of(replica, FailurePolicy.ABORT, r.stop())),
                         Stage.of(

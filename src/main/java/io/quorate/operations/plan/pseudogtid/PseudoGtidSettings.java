@@ -17,7 +17,7 @@ public record PseudoGtidSettings(PseudoGtidPattern pattern, List<String> skipTex
     public PseudoGtidSettings {
         skipTexts = List.copyOf(skipTexts);
         if (chunkSize < 1) {
-            throw new IllegalArgumentException("BinlogEventsChunkSize must be at least 1, is " + chunkSize);
+            throw new IllegalArgumentException("BinlogEventsChunkSize must be at least 1, but is " + chunkSize);
         }
     }
 }

@@ -30,7 +30,7 @@ final class BinaryLogChecks {
                 ? Optional.empty()
                 : Optional.of(Refusal.of(
                         RefusalCode.BAD_ARGUMENT,
-                        "'" + file + "' is not a binary log of " + instance.key() + ", which writes " + current));
+                        "'" + file + "' is not a binary log of " + instance.key() + ", whose current binary log is " + current));
     }
 
     private static String base(String file) {

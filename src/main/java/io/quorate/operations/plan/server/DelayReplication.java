@@ -45,13 +45,13 @@ public record DelayReplication(InstanceKey key, Duration delay) implements Opera
     public PlanningResult plan(PlanContext planContext) {
         if (delay.isNegative()) {
             return PlanningResult.Refusal.of(
-                            RefusalCode.BAD_ARGUMENT, "A delay of " + delay.toSeconds() + " s: use 0 or more")
+                            RefusalCode.BAD_ARGUMENT, "The delay must not be negative, but is " + delay.toSeconds() + " s")
                     .because(Cause.NEGATIVE_DELAY.of(delay.toSeconds()));
         }
-        return planContext.requireReplica(key).plan(replica -> delay(replica, planContext));
+        return planContext.requireReplica(key).plan(replica -> planDelay(replica, planContext));
     }
 
-    private PlanningResult delay(Replica replica, PlanContext planContext) {
+    private PlanningResult planDelay(Replica replica, PlanContext planContext) {
         if (replica.channel().configuredDelay().equals(delay)) {
             return SingleServerPlans.noChange();
         }

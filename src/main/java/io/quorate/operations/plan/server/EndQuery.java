@@ -37,7 +37,7 @@ public record EndQuery(InstanceKey key, long connectionId) implements Operation 
     public PlanningResult plan(PlanContext planContext) {
         if (connectionId <= 0) {
             return PlanningResult.Refusal.of(
-                    RefusalCode.BAD_ARGUMENT, "Connection " + connectionId + ": ids are greater than 0");
+                    RefusalCode.BAD_ARGUMENT, "The connection ID must be greater than 0, but is " + connectionId);
         }
         return planContext
                 .requireReachable(key)

@@ -53,7 +53,7 @@ public record FlushLogsUntil(InstanceKey key, String file) implements Operation 
         if (!isCurrentOrLater || times > Integer.MAX_VALUE) {
             return PlanningResult.Refusal.of(
                             RefusalCode.BAD_ARGUMENT,
-                            "'" + file + "' is not a later binary log of " + key + ", which writes " + current.file())
+                            "'" + file + "' is not a later binary log of " + key + ", whose current binary log is " + current.file())
                     .because(Cause.EARLIER_BINARY_LOG.of(file));
         }
         return new FlushLogs(key, (int) times).plan(planContext);

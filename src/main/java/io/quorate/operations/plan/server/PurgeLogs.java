@@ -85,7 +85,7 @@ public record PurgeLogs(InstanceKey key, Optional<String> file, boolean isForced
                 .map(reason -> new Refusal(
                                 RefusalCode.WRONG_STATE,
                                 "The binary logs of " + key + " before " + upTo + " may still be needed: " + reason,
-                                "name an older file, or force it: --force, or force=true in a request")
+                                "name an older file, or force the purge with --force (force=true in an API request)")
                         .because(Cause.BINARY_LOGS_NEEDED.of(key)));
     }
 

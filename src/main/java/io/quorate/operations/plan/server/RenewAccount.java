@@ -46,7 +46,7 @@ public record RenewAccount(InstanceKey key) implements Operation {
         return replica.runningThreads()
                 .map(threads -> new Refusal(
                                 RefusalCode.WRONG_STATE,
-                                "Replication runs on " + key,
+                                "Replication is running on " + key,
                                 "stop it first with stop-replica")
                         .because(Cause.REPLICATION_RUNNING.of(key)));
     }

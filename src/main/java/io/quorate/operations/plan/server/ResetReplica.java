@@ -70,7 +70,7 @@ public record ResetReplica(InstanceKey key) implements Operation {
                 .withoutSource(key)
                 .withRisks(List.of("The account" + userOf(replica)
                         + " and the TLS settings with which " + key + " replicated from " + replica.source()
-                        + " are lost on it"));
+                        + " will be deleted"));
         return new PlanningResult.Ready(ready.plan(), prediction);
     }
 

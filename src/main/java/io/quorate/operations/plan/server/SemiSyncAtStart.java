@@ -47,7 +47,7 @@ record SemiSyncAtStart(List<Step> steps, List<String> risks) {
         if (!semiSync.isAvailable()) {
             if (hasPriority) {
                 risks.add(replica.key() + " has a semi-sync priority of " + semiSync.priority()
-                        + " and no plugin for it: it will not acknowledge");
+                        + " but no semi-sync plugin, so it will not acknowledge transactions");
             }
             return new SemiSyncAtStart(steps, risks);
         }

@@ -70,7 +70,7 @@ public record SemiSyncBalance(List<Candidate> eligible, List<Candidate> asynchro
     }
 
     /**
-     * Returns the changes that enable semi-sync on the best {@code waitFor} replicas and disable it on all others.
+     * Returns the changes that enable semi-sync on the best {@code requiredReplicas} replicas and disable it on all others.
      * Changes that enable it come first.
      */
     public List<Switch> switchesForExactly(int waitFor) {

@@ -55,7 +55,7 @@ public record SkipQuery(InstanceKey key) implements Operation {
     private Optional<Refusal> checkSqlThreadFailed(Replica replica) {
         if (replica.channel().sqlThread().isRunning()) {
             return Optional.of(
-                    Refusal.of(RefusalCode.WRONG_STATE, "The SQL thread of " + key + " runs: there is nothing to skip")
+                    Refusal.of(RefusalCode.WRONG_STATE, "The SQL thread of " + key + " is running: there is nothing to skip")
                             .because(Cause.SQL_THREAD_RUNNING.of(key)));
         }
         return replica.channel().sqlError().isPresent()
@@ -92,7 +92,7 @@ public record SkipQuery(InstanceKey key) implements Operation {
         List<Step> rollback =
                 isMariaDb && wasIoRunning ? List.of(new Step.StartReplication(key, channel, Threads.IO)) : List.of();
         PlanningResult plan = SingleServerPlans.withRisks(
-                SingleServerPlans.ready("Skip the transaction that fails on " + key, key, steps, rollback),
+                SingleServerPlans.ready("Skip the failing transaction on " + key, key, steps, rollback),
                 List.of("The changes of the skipped transaction will be missing on " + key + " ("
                         + replica.channel().sqlError() + ")"));
         return RelayLogLossCheck.guard(planContext.topology(), replica, steps, plan);

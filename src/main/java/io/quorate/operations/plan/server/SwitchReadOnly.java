@@ -67,7 +67,7 @@ public record SwitchReadOnly(InstanceKey key, boolean readOnly) implements Opera
             steps.add(readOnly ? 1 : 0, semiSync);
         }
         PlanningResult.Ready ready =
-                SingleServerPlans.ready((readOnly ? "Close " : "Open ") + key, key, steps, List.of());
+                SingleServerPlans.ready("Make " + key + (readOnly ? " read-only" : " writable"), key, steps, List.of());
         List<Stage> stages = new ArrayList<>(ready.plan().stages());
         stages.addAll(role.events().stages());
         List<String> risks = new ArrayList<>(

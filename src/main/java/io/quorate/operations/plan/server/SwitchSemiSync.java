@@ -71,7 +71,7 @@ public record SwitchSemiSync(InstanceKey key, Side side, boolean on) implements 
                 SingleServerPlans.ready("Switch semi-sync on " + key, key, steps, restart),
                 instance.semiSync().isAvailable()
                         ? List.of()
-                        : List.of(key + " has not loaded both semi-sync plugins: this fails without the "
+                        : List.of(key + " has not loaded both semi-sync plugins: the operation fails without the "
                                 + (side == Side.SOURCE ? "source" : "replica") + " plugin"));
         return runningChannel
                 .map(channel ->

@@ -50,8 +50,9 @@ final class JournalEventCodec {
         BinaryIn in = new BinaryIn(bytes);
         byte version = in.getByte();
         if (version != VERSION) {
-            throw new IllegalArgumentException("a journal event of version " + version + "; this program knows "
-                    + VERSION + ": run the version that wrote it, or a newer one");
+            throw new IllegalArgumentException("the journal event has format version " + version
+            + ", but this node supports only version " + VERSION
+            + "; run the Quorate release that wrote the journal, or a newer one");
         }
         var identity = in.getOptional(JournalEventCodec::getIdentity);
         List<Write> writes = new ArrayList<>();
@@ -88,7 +89,7 @@ final class JournalEventCodec {
             case INSTALL -> new Write.Install(EntryCodec.getSnapshotMeta(in));
             case COMPACT -> getCompact(in);
             default ->
-                throw new IllegalArgumentException("a write of kind " + kind + ", which this version does not know");
+                throw new IllegalArgumentException("the journal event contains an unknown write type: " + kind);
         };
     }
 

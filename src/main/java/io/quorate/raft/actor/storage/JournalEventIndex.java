@@ -40,7 +40,7 @@ final class JournalEventIndex {
     /**
      * The sequence number of the oldest event that is still needed. Earlier events may be deleted.
      *
-     * @param latest the sequence number of the event that holds {@code base}
+     * @param latest the sequence number of the event that holds {@code checkpoint}
      */
     long firstNeeded(JournalEvent.Base base, long latest) {
         var event = events.floorEntry(base.firstIndex());

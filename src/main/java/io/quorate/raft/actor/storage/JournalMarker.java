@@ -36,7 +36,8 @@ record JournalMarker(Incarnation incarnation, long lastIndex) {
             throw new UncheckedIOException("cannot read " + file + ": " + e.getMessage(), e);
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             throw new IllegalStateException(file + " is damaged. If this node's journal was never restored from a"
-                    + " backup, remove that file; else remove the journal, too, and the other nodes rebuild it");
+                    + " backup, delete that file. Otherwise delete the journal as well;"
+                    + " the other nodes will rebuild it");
         }
     }
 

@@ -5,6 +5,6 @@ public final class JournalUnusable extends RuntimeException {
 
     JournalUnusable(String finding) {
         super(finding + ". This node's log cannot be trusted. Stop the node, move its journal away and start it again:"
-                + " the other nodes rebuild it. If it is alone, restore the journal from a backup");
+                + " the other nodes rebuild it. On a standalone node, restore the journal from a backup");
     }
 }

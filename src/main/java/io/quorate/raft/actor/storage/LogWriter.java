@@ -182,11 +182,11 @@ public class LogWriter extends AbstractPersistentActor {
             return Optional.empty();
         }
         if (!marker.get().incarnation().equals(stored.incarnation())) {
-            return Optional.of("the journal is not the one this node had last: it was replaced or restored");
+            return Optional.of("the journal's storage identity has changed: it was replaced or restored");
         }
         return marker.get().lastIndex() > durable.snapshotIndex()
                 ? Optional.of("the journal had reached entry " + marker.get().lastIndex()
-                        + " and is now older: it was restored from a backup")
+                        + " but is now behind that entry: it was restored from a backup")
                 : Optional.empty();
     }
 
@@ -219,7 +219,7 @@ public class LogWriter extends AbstractPersistentActor {
                 .match(
                         DeleteMessagesFailure.class,
                         failure -> LOG.warn(
-                                "Old events could not be removed: {}. The next snapshot tries again",
+                                "Failed to delete old journal events: {}. Retrying after the next snapshot",
                                 String.valueOf(failure.cause().getMessage())))
                 .build();
     }
@@ -260,7 +260,7 @@ public class LogWriter extends AbstractPersistentActor {
 
     private JournalEvent.Base base() {
         if (identity == null) {
-            throw new IllegalStateException("a batch came before the journal was replayed");
+            throw new IllegalStateException("a batch of writes arrived before the journal was replayed");
         }
         return new JournalEvent.Base(
                 identity,
@@ -301,19 +301,19 @@ public class LogWriter extends AbstractPersistentActor {
 
     @Override
     public void onPersistRejected(Throwable cause, Object event, long seqNr) {
-        fail("The journal refused a batch of the log: " + cause.getMessage(), cause);
+        fail("The Raft journal rejected a batch of writes: " + cause.getMessage(), cause);
         // Akka would continue after a rejection, but the core already depends on this batch.
-        throw new IllegalStateException("the journal refused a batch", cause);
+        throw new IllegalStateException("the Raft journal rejected a batch of writes", cause);
     }
 
     private void fail(String reason, Throwable cause) {
-        LOG.debug("Log writer stops", cause);
+        LOG.debug("Stopping the Raft log writer", cause);
         owner.tell(new Failed(reason));
     }
 
     @Override
     public void preRestart(Throwable reason, Optional<Object> message) {
         fail("The Raft log writer failed: " + reason.getMessage(), reason);
-        throw new IllegalStateException("the log's writer is never restarted", reason);
+        throw new IllegalStateException("the Raft log writer must not be restarted", reason);
     }
 }

@@ -48,7 +48,7 @@ final class Replay {
 
     private void apply(Write write, long sequenceNr) {
         if (write instanceof Write.HardState hard) {
-            require(hard.term() >= term, "term " + hard.term() + " after term " + term);
+            require(hard.term() >= term, "the term decreases from " + term + " to " + hard.term());
             term = hard.term();
             votedFor = hard.votedFor();
         } else if (write instanceof Write.Splice splice) {
@@ -68,13 +68,14 @@ final class Replay {
         }
         require(
                 splice.from() > baseIndex && splice.from() <= lastIndex() + 1,
-                "entries from " + splice.from() + " do not continue a log from " + (baseIndex + 1) + " to "
+                "entries that start at index " + splice.from() + " cannot be added to a log with entries "
+                + (baseIndex + 1) + " to "
                         + lastIndex());
         entries.subList((int) (splice.from() - baseIndex - 1), entries.size()).clear();
         for (Entry entry : splice.entries()) {
             require(
                     entry.index() == lastIndex() + 1,
-                    "entry " + entry.index() + " stands where entry " + (lastIndex() + 1) + " belongs");
+                    "expected entry " + (lastIndex() + 1) + " but found entry " + entry.index());
             entries.add(entry);
         }
         eventIndex.spliced(splice.from(), sequenceNr);
@@ -113,7 +114,7 @@ final class Replay {
     }
 
     private void apply(JournalEvent.Base base) {
-        require(base.term() >= term, "term " + base.term() + " after term " + term);
+        require(base.term() >= term, "the term decreases from " + term + " to " + base.term());
         identity = Optional.of(base.identity());
         term = base.term();
         votedFor = base.votedFor();
@@ -125,7 +126,7 @@ final class Replay {
         boolean fits = baseIndex == base.firstIndex() - 1 && lastIndex() == base.lastIndex();
         require(
                 fits || isPartial,
-                "entries " + base.firstIndex() + " to " + base.lastIndex() + " should be there, found are "
+                "expected entries " + base.firstIndex() + " to " + base.lastIndex() + " but found "
                         + (baseIndex + 1) + " to " + lastIndex());
         if (fits) {
             isPartial = false;
@@ -156,7 +157,7 @@ final class Replay {
     }
 
     DurableState result() {
-        require(!isPartial, "its first events are deleted, and no base record replaces them");
+        require(!isPartial, "its first events were deleted, and no checkpoint replaces them");
         try {
             return new DurableState(
                     term,

@@ -100,7 +100,7 @@ public class SnapshotLoader extends AbstractPersistentActor {
                                 new Loaded(offer.metadata().sequenceNr(), (StoredSnapshot) offer.snapshot())))
                 .match(RecoveryCompleted.class, completed -> {
                     replyTo.tell(found.<Answer>map(loaded -> loaded)
-                            .orElseGet(() -> new NotLoaded(index, "it is not there")));
+                            .orElseGet(() -> new NotLoaded(index, "the snapshot does not exist")));
                     getContext().stop(getSelf());
                 })
                 .build();

@@ -60,7 +60,7 @@ public class SnapshotWriter extends AbstractPersistentActor {
             akka.actor.typed.javadsl.ActorContext<?> context, LogWriter.Location location) {
         Props props =
                 Props.create(SnapshotWriter.class, () -> create(location)).withDispatcher("quorate.raft-snapshot");
-        return Adapter.toTyped(Adapter.actorOf(context, props, "snapshot-vault"));
+        return Adapter.toTyped(Adapter.actorOf(context, props, "snapshot-writer"));
     }
 
     /**
@@ -121,7 +121,7 @@ public class SnapshotWriter extends AbstractPersistentActor {
                 .match(
                         DeleteSnapshotsFailure.class,
                         failure -> LOG.warn(
-                                "Old snapshots could not be removed: {}. The next one tries again",
+                                "Failed to delete old snapshots: {}. Retrying after the next snapshot",
                                 String.valueOf(failure.cause().getMessage())))
                 .build();
     }

@@ -49,7 +49,8 @@ public record StoredSnapshot(Bytes bytes) implements StreamedSnapshot {
         byte version = in.getByte();
         if (version != VERSION) {
             throw new IllegalArgumentException(
-                    "a snapshot of version " + version + "; this program knows " + VERSION + ": upgrade this node");
+                    "the snapshot has format version " + version + ", but this node supports only version "
+                    + VERSION + "; upgrade this node");
         }
         Content content = new Content(EntryCodec.getSnapshotMeta(in), in.getBytes(), in.getBytes(), in.getStream());
         in.requireEnd();

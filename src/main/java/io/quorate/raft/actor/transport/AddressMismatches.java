@@ -30,7 +30,8 @@ final class AddressMismatches {
                         "The node at " + match.group(1) + " connects to this node as " + match.group(2)
                                 + ", but this node advertises " + match.group(3)
                                 + ", so its messages are refused. Unless a node"
-                                + " has just moved, set RaftAdvertise on every node to that node's address as RaftNodes spells it")
+                                + " has just moved, set RaftAdvertise on every node to that node's address,"
+                                + " exactly as it is written in RaftNodes")
                 .filter(reported::add);
     }
 }

@@ -27,7 +27,7 @@ final class DiagnosticTrustManager extends X509ExtendedTrustManager {
 
         NotTrusted(X509Certificate certificate, CertificateException cause) {
             super(cause.getMessage(), cause);
-            this.description = "its certificate (" + names(certificate) + ", issued by "
+            this.description = "the peer's certificate (" + names(certificate) + ", issued by "
                     + certificate.getIssuerX500Principal() + ") "
                     + validityProblem(certificate)
                             .orElseGet(() -> isUnknownIssuer(cause)

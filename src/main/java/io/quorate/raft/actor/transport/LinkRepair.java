@@ -35,8 +35,8 @@ final class LinkRepair {
     private static final Duration TICK = Duration.ofSeconds(1);
 
     /**
-     * Raft sends a hello to every member every five seconds, so an address that is unused for this long belongs to no
-     * member.
+     * Raft sends a hello message to every member every five seconds, so an address that is unused for this long belongs
+     * to no member.
      */
     private static final int FORGET_AFTER_TICKS = 60;
 

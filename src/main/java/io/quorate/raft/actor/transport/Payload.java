@@ -23,7 +23,7 @@ public sealed interface Payload {
      * @param member whether the sender already belongs to a Raft cluster, that is, its log is not empty
      * @param nodes the sender's configured node list, sorted
      * @param labels the sender's labels, such as its address, HTTP URI and data center
-     * @param log the position of the sender's log; absent in the hellos of older versions
+     * @param log the position of the sender's log; absent in hello messages from older versions
      */
     record Hello(
             boolean wantsAnswer,
@@ -61,6 +61,7 @@ public sealed interface Payload {
          * The activity of one member.
          *
          * @param ageMillis the time since its last response; empty if it has never responded
+         * @param match the highest index up to which the member's log matches the leader's
          */
         public record MemberEntry(NodeId node, boolean active, Optional<Long> ageMillis, long match) {}
 
@@ -72,17 +73,18 @@ public sealed interface Payload {
     /** The leader's reply to a hello from a removed node. The committed configuration at this index omits the node. */
     record NotMember(long index) implements Payload {}
 
-    /** Asks the leader for a membership change; answered by {@link Answered}. */
+    /** Asks the leader for a membership change. The {@link Answered} repeats the request {@code number}. */
     record AskChange(long number, MembershipChange change) implements Payload {}
 
-    /** Asks the leader to transfer leadership; answered by {@link Answered}. */
+    /** Asks the leader to transfer leadership. The {@link Answered} repeats the request {@code number}. */
     record AskTransfer(long number, Optional<NodeId> to) implements Payload {}
 
     /**
      * The leader's reply to {@link AskChange} or {@link AskTransfer}.
      *
+     * @param number the number of the request
      * @param done whether the request succeeded
-     * @param unknown whether the request may still take effect
+     * @param unknown whether the outcome is unknown, so that the request may still take effect
      * @param refused whether the leader refused the request; older nodes do not set this field
      * @param text the ID of the new leader, or the reason for the failure
      */

@@ -24,7 +24,8 @@ public final class PeerLink {
     /**
      * Creates a link to a node that has not been heard from yet.
      *
-     * @param silentAfterNanos the node is unreachable after this long without a message; for Raft, one election timeout
+     * @param silentAfterNanos the node is unreachable after this long without a message; for Raft, one election
+     *     timeout
      * @param probeEveryNanos the interval between messages to an unreachable node; for Raft, one heartbeat interval
      */
     public PeerLink(long silentAfterNanos, long probeEveryNanos) {
@@ -58,7 +59,7 @@ public final class PeerLink {
         return true;
     }
 
-    /** Whether a message arrived from the node within {@code silentAfterNanos}. */
+    /** Whether a message arrived from the node within {@code unreachableAfterNanos}. */
     public boolean isActive(long nowNanos) {
         return heardEver && nowNanos - heardAtNanos <= silentAfterNanos;
     }

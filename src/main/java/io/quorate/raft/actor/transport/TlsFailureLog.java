@@ -50,13 +50,13 @@ final class TlsFailureLog {
         }
         String message = String.valueOf(failure.getMessage());
         if (message.contains("Empty client certificate chain")) {
-            return "it presented no certificate";
+            return "the peer presented no certificate";
         }
         if (message.contains("ecognized SSL message")) {
-            return "it does not speak TLS; RaftTLSEnabled must be the same on all nodes";
+            return "the peer does not use TLS; RaftTLSEnabled must be the same on all nodes";
         }
         return message.contains("Received fatal alert")
-                ? "it does not accept the certificate of this node, or its TLS parameters (" + message + ")"
+                ? "the peer does not accept this node's certificate or TLS parameters (" + message + ")"
                 : message;
     }
 }

@@ -100,7 +100,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
         BinaryIn in = new BinaryIn(bytes);
         byte version = in.getByte();
         if (version != VERSION) {
-            throw new IllegalArgumentException("a message of version " + version + "; this node speaks " + VERSION);
+            throw new IllegalArgumentException("the message has format version " + version + ", but this node supports only version " + VERSION);
         }
         WireMessage message = new WireMessage(getHeader(in), getPayload(in));
         in.verifyChecksumFrom(0);
@@ -128,7 +128,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
             case CHUNK -> new Payload.Protocol(getChunk(in));
             case FORWARD -> new Payload.Forward(new RequestId(in.getText()), in.getBytes());
             default ->
-                throw new IllegalArgumentException("a message of kind " + kind + ", which this version does not know");
+                throw new IllegalArgumentException("unknown Raft message type: " + kind);
         };
     }
 

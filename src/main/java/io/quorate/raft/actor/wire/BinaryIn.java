@@ -81,7 +81,7 @@ public final class BinaryIn {
         int count = getInt();
         if (count < 0 || (long) count * minBytesEach > bytes.length - position) {
             throw new IllegalArgumentException(
-                    "a count of " + count + " at byte " + (position - 4) + " of " + bytes.length);
+                    "invalid element count " + count + " at byte " + (position - 4) + " of " + bytes.length);
         }
         return count;
     }
@@ -102,13 +102,13 @@ public final class BinaryIn {
     /** Throws if any bytes are unread. */
     public void requireEnd() {
         if (position != bytes.length) {
-            throw new IllegalArgumentException((bytes.length - position) + " bytes too many");
+            throw new IllegalArgumentException((bytes.length - position) + " unexpected bytes follow the end of the data");
         }
     }
 
     private void requireBytes(int count) {
         if (bytes.length - position < count) {
-            throw new IllegalArgumentException("truncated after " + bytes.length + " bytes");
+            throw new IllegalArgumentException("the data is truncated after " + bytes.length + " bytes");
         }
     }
 }

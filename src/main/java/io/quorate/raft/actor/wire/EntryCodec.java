@@ -70,7 +70,7 @@ public final class EntryCodec {
             case MEMBERSHIP -> new Entry.Membership(getConfiguration(in));
             default ->
                 throw new IllegalArgumentException(
-                        "an entry of kind " + kind + ", which this version does not know: upgrade this node");
+                        "unknown Raft log entry type " + kind + "; upgrade this node");
         };
     }
 

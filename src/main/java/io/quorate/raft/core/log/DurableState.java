@@ -20,7 +20,7 @@ public record DurableState(long term, Optional<NodeId> votedFor, Optional<Snapsh
     public DurableState {
         long snapshotEnd = snapshot.map(SnapshotMeta::index).orElse(0L);
         if (log.baseIndex() > snapshotEnd || log.lastIndex() < snapshotEnd) {
-            throw new IllegalArgumentException("the " + log + " does not join the snapshot of " + snapshotEnd);
+            throw new IllegalArgumentException("the " + log + " does not continue from the snapshot at index " + snapshotEnd);
         }
     }
 
@@ -52,11 +52,11 @@ public record DurableState(long term, Optional<NodeId> votedFor, Optional<Snapsh
 
     private DurableState withHardState(Write.HardState hard) {
         if (hard.term() < term) {
-            throw new IllegalArgumentException("term " + hard.term() + " after term " + term + ": terms never fall");
+            throw new IllegalArgumentException("the term cannot decrease from " + term + " to " + hard.term());
         }
         if (hard.term() == term && votedFor.isPresent() && !votedFor.equals(hard.votedFor())) {
-            throw new IllegalArgumentException("a second vote in term " + term + ": for "
-                    + hard.votedFor().map(NodeId::text).orElse("nobody") + " after " + votedFor.get());
+            throw new IllegalArgumentException("cannot change the vote in term " + term + " from " + votedFor.get() + " to "
+            + hard.votedFor().map(NodeId::text).orElse("no vote"));
         }
         return new DurableState(hard.term(), hard.votedFor(), snapshot, log);
     }
@@ -64,14 +64,14 @@ public record DurableState(long term, Optional<NodeId> votedFor, Optional<Snapsh
     private DurableState withSplice(Write.Splice splice) {
         List<Entry> entries = splice.entries();
         if (entries.isEmpty() || entries.get(0).index() != splice.from()) {
-            throw new IllegalArgumentException("entries to be written from " + splice.from() + " begin elsewhere");
+            throw new IllegalArgumentException("the entries to write do not start at index " + splice.from());
         }
         if (splice.from() > log.lastIndex() + 1) {
-            throw new IllegalArgumentException("a gap: entries from " + splice.from() + " after a " + log);
+            throw new IllegalArgumentException("entries that start at index " + splice.from() + " would leave a gap after the " + log);
         }
         if (splice.from() <= snapshotIndex()) {
-            throw new IllegalArgumentException("entries from " + splice.from() + " would replace what the snapshot of "
-                    + snapshotIndex() + " has");
+            throw new IllegalArgumentException("entries that start at index " + splice.from()
+            + " would overwrite part of the snapshot at index " + snapshotIndex());
         }
         return new DurableState(
                 term, votedFor, snapshot, log.truncate(splice.from()).append(entries));
@@ -80,7 +80,8 @@ public record DurableState(long term, Optional<NodeId> votedFor, Optional<Snapsh
     private DurableState withInstalled(SnapshotMeta newer) {
         if (newer.index() <= snapshotIndex()) {
             throw new IllegalArgumentException(
-                    "a snapshot of " + newer.index() + " to be installed over one of " + snapshotIndex());
+                    "the snapshot to install, at index " + newer.index()
+                    + ", is not newer than the current snapshot at index " + snapshotIndex());
         }
         Log rest = log.matches(newer.index(), newer.term())
                 ? log.dropBefore(newer.index() + 1)
@@ -91,12 +92,14 @@ public record DurableState(long term, Optional<NodeId> votedFor, Optional<Snapsh
     private DurableState withCompaction(Write.Compact compact) {
         SnapshotMeta own = compact.snapshot();
         if (own.index() < snapshotIndex() || !log.matches(own.index(), own.term())) {
-            throw new IllegalArgumentException("a snapshot of entry " + own.index() + ", term " + own.term()
-                    + " is none of the " + log + " after a snapshot of " + snapshotIndex());
+            throw new IllegalArgumentException("the snapshot at index " + own.index() + ", term " + own.term()
+            + ", does not match the " + log + ", or is older than the current snapshot at index "
+            + snapshotIndex());
         }
         if (compact.firstIndex() > own.index() + 1) {
             throw new IllegalArgumentException(
-                    "a log from " + compact.firstIndex() + " would not join the snapshot of " + own.index());
+                    "a log that starts at index " + compact.firstIndex()
+                    + " would leave a gap after the snapshot at index " + own.index());
         }
         return new DurableState(term, votedFor, Optional.of(own), log.dropBefore(compact.firstIndex()));
     }

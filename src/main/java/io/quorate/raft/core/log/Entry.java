@@ -18,7 +18,7 @@ public record Entry(long index, long term, long stampMillis, Content content) {
 
     public Entry {
         if (index < 1 || term < 1) {
-            throw new IllegalArgumentException("entry " + index + " of term " + term + ": both start at 1");
+            throw new IllegalArgumentException("an entry's index and term must be at least 1, but are " + index + " and " + term);
         }
     }
 

@@ -176,19 +176,19 @@ public final class Log {
     /** Drops the entries from {@code from} on. Throws if {@code from} is not after the base. */
     public Log truncate(long from) {
         if (from <= baseIndex) {
-            throw new IllegalArgumentException("cannot cut at " + from + ": the log begins after " + baseIndex);
+            throw new IllegalArgumentException("cannot truncate at index " + from + ": the log starts after index " + baseIndex);
         }
         return from > lastIndex() ? this : new Log(store, start, (int) (from - firstIndex()), baseIndex, baseTerm);
     }
 
-    /** Drops the entries before {@code newFirst}. Throws if {@code newFirst} exceeds {@code lastIndex() + 1}. */
+    /** Drops the entries before the given index. Throws if that index exceeds {@code lastIndex() + 1}. */
     public Log dropBefore(long newFirst) {
         if (newFirst <= firstIndex()) {
             return this;
         }
         long newBase = newFirst - 1;
         long newBaseTerm = termAt(newBase)
-                .orElseThrow(() -> new IllegalArgumentException("cannot drop up to " + newBase + " from " + this));
+                .orElseThrow(() -> new IllegalArgumentException("cannot drop the entries up to index " + newBase + " from the " + this));
         int dropped = (int) (newBase - baseIndex);
         Log rest = new Log(store, start + dropped, size - dropped, newBase, newBaseTerm);
         return rest.start > rest.size + 64 ? rest.copied(rest.size + rest.size / 2 + 16) : rest;
@@ -209,7 +209,7 @@ public final class Log {
         return "log from " + firstIndex() + " to " + lastIndex() + " of term " + lastTerm();
     }
 
-    /** The array that logs share. Only slots from {@code used} on are written, and no existing log reads those. */
+    /** The array that logs share. Only unused slots are written, and no existing log reads those. */
     private static final class Store {
         final Entry[] entries;
         private final long[] bytesUpTo;

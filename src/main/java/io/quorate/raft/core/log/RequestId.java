@@ -12,7 +12,7 @@ public record RequestId(String text) {
     public RequestId {
         if (text.isEmpty() || text.length() > MAX_LENGTH) {
             throw new IllegalArgumentException(
-                    "a request id has 1 to " + MAX_LENGTH + " characters, this one has " + text.length());
+                    "a request ID must have 1 to " + MAX_LENGTH + " characters, but has " + text.length());
         }
     }
 }

@@ -14,7 +14,7 @@ public record Configuration(RaftClusterId group, List<Member> members) {
         NavigableMap<NodeId, Member> sorted = new TreeMap<>();
         for (Member member : members) {
             if (sorted.put(member.id(), member) != null) {
-                throw new IllegalArgumentException("node " + member.id() + " is named twice");
+                throw new IllegalArgumentException("node " + member.id() + " appears twice in the Raft configuration");
             }
         }
         members = List.copyOf(sorted.values());

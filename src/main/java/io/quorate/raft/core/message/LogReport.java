@@ -8,6 +8,7 @@ import java.util.List;
  * The position of a node's log. Nodes exchange these reports in hello messages, so that a node whose store was restored
  * from an older copy learns what it has lost.
  *
+ * @param last the last entry of the sender's log
  * @param committed the last entry that the sender itself has and knows to be committed
  * @param rolledBack if the sender is the leader, the incarnations (storage identities) of followers that lost entries
  *     after acknowledging them

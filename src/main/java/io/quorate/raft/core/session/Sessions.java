@@ -140,7 +140,7 @@ public final class Sessions {
                 out.writeLong(entry.stampMillis());
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot happen: written to memory", e);
+            throw new UncheckedIOException("unexpected I/O error while writing to a memory buffer", e);
         }
         return Bytes.owning(buffer.toByteArray());
     }
@@ -159,8 +159,8 @@ public final class Sessions {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(encoded.unsafeArray()))) {
             byte version = in.readByte();
             if (version != VERSION && version != EXTENDED_VERSION) {
-                throw new IllegalArgumentException("request table of version " + version + "; known is "
-                        + EXTENDED_VERSION + ": upgrade this node");
+                throw new IllegalArgumentException("the request table has format version " + version
+                + ", but this node supports versions up to " + EXTENDED_VERSION + "; upgrade this node");
             }
             Sessions table = new Sessions(
                     version == EXTENDED_VERSION ? EXTENDED : limits, 0, HashTreePMap.empty(), AmortizedPQueue.empty());

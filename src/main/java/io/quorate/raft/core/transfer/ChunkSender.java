@@ -18,7 +18,7 @@ public final class ChunkSender {
     /** The default chunk size, well below the transport's message limit. */
     public static final int CHUNK_BYTES = 128 * 1024;
 
-    /** The most unacknowledged chunks. */
+    /** The size of the sliding window. */
     public static final int WINDOW = 4;
 
     private final SnapshotMeta snapshot;

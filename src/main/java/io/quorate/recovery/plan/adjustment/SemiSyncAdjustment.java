@@ -32,7 +32,7 @@ import java.util.Optional;
  * {@code RecoverLockedSemiSyncMaster}, replicas are only added until the number is reached.
  *
  * <p>The plan enables replicas before it disables others, so that it never blocks the primary. It also disables the
- * source side of semi-sync on replicas, where that would block the applier.
+ * source side of semi-sync on replicas, because that setting would block their appliers.
  *
  * @param key the primary
  */

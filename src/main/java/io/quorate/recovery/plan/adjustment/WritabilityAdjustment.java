@@ -64,7 +64,7 @@ public record WritabilityAdjustment(InstanceKey key) implements Adjustment {
             }
         }
         if (instance.isReplica()) {
-            return refused(key + " is a replica now, of "
+            return refused(key + " is now a replica of "
                     + instance.channel().map(c -> c.source().toString()).orElse(""));
         }
         // Skip this check while commits wait for a semi-sync acknowledgement. Such a commit reaches a replica before it
@@ -74,7 +74,7 @@ public record WritabilityAdjustment(InstanceKey key) implements Adjustment {
                 if (replica.instance()
                         .filter(other -> holdsLostWrites(other, instance))
                         .isPresent()) {
-                    return refused(key + " has lost transactions of its own that " + replica.key()
+                    return refused(key + " has lost transactions that it wrote and that " + replica.key()
                             + " received, and would reuse their GTIDs; replace it with force-master-failover");
                 }
                 Optional<GtidSet> inherited = replica.instance()
@@ -107,8 +107,9 @@ public record WritabilityAdjustment(InstanceKey key) implements Adjustment {
     }
 
     /**
-     * The replica's transactions that continue a history which the primary has only in part, as when a new primary
-     * restarts without its predecessor's last commits. What the replica wrote itself counts as errant instead.
+     * The replica's transactions from an earlier primary that the current primary lacks, as when a new primary restarts
+     * without its predecessor's last commits. Only origins that appear in the primary's GTID set are compared.
+     * Transactions that the replica wrote itself count as errant instead.
      */
     private static Optional<GtidSet> missingInheritedWrites(Instance replica, Instance primary) {
         GtidSet executed = primary.gtid().executed().orElse(null);

@@ -123,7 +123,7 @@ record Candidate(
     /**
      * The GTIDs in the relay logs. Empty on MariaDB if the SQL thread was stopped without an error, because MariaDB
      * discards the relay logs when GTID replication starts with both threads stopped. If the SQL thread has failed, the
-     * GTIDs count as received but, as on MySQL, are not offered to other replicas.
+     * GTIDs count as received but, as on MySQL, cannot be copied by other replicas.
      */
     private Optional<GtidSet> relayLogGtids() {
         boolean areDiscarded = instance.version().isMariaDb()

@@ -100,7 +100,7 @@ final class CandidateSet {
                     replicaPosition.blockage(),
                     IncompleteData.apartFromGaps(member, failure.failedMember(), failure.topology())
                             .or(() -> replicaPosition.channel(channel).isFiltered()
-                                    ? Optional.of("it has had replication filters since the last probe")
+                                    ? Optional.of("replication filters were added to it after the last probe")
                                     : Optional.empty()),
                     Optional.empty());
         });

@@ -18,8 +18,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Plans the rest of a failover whose node was interrupted after the successor dropped its source. No other server may
- * be promoted at that point. The plan makes the successor writable if necessary, and repoints the replicas that still
+ * Plans the rest of a failover that was interrupted after replication had been reset on the successor. No other server
+ * may be promoted at that point. The plan makes the successor writable if necessary, and repoints the replicas that still
  * replicate from the dead primary.
  *
  * <p>Pure: the same arguments give the same plan.

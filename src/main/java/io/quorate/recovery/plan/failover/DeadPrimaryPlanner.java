@@ -82,8 +82,8 @@ public final class DeadPrimaryPlanner {
     }
 
     /**
-     * A freeze that stops nothing, and whose undo restarts the replicas that an interrupted recovery stopped. Replicas that
-     * would lose their relay logs stay stopped.
+     * A {@link Freeze} that only has an undo plan, which restarts the replicas that an interrupted recovery stopped.
+     * Replicas that would lose their relay logs stay stopped.
      */
     public Freeze inheritedFreeze(PrimaryFailure failure) {
         CandidateSet candidateSet = CandidateSet.of(failure, latestPositions(failure));
@@ -110,8 +110,9 @@ public final class DeadPrimaryPlanner {
     }
 
     /**
-     * Whether what a {@link #promotable} replica has received can reach the new primary. It cannot if the replica's SQL
-     * thread has failed with relay logs left to apply, or if the designated successor cannot copy from the replica.
+     * Whether the new primary can get the transactions that one of the {@link #promotable} has received. It
+     * cannot if the replica's SQL thread has failed with relay logs left to apply, or if the designated successor
+     * cannot copy from the replica.
      */
     public boolean canSupplySuccessor(PrimaryFailure failure, ReplicaPosition replica) {
         Map<InstanceKey, ReplicaPosition> positions = latestPositions(failure);
@@ -171,7 +172,7 @@ public final class DeadPrimaryPlanner {
 
         if (failure.designated().isEmpty() && selection.canAcknowledge(selection.holders(winner))) {
             String remedy = "; they may be acknowledged semi-sync commits. Bring " + failure.failed()
-                    + " back, or give them up by naming the successor: quorate-client recover -i "
+                    + " back, or accept their loss by naming the successor: quorate-client recover -i "
                     + ShellWord.of(failure.failed())
                     + " -d " + ShellWord.of(winner.candidate().key());
             return new Refusal(
@@ -238,7 +239,7 @@ public final class DeadPrimaryPlanner {
 
     /**
      * As {@link #setReadOnly}, for a primary that returns when the promotion can no longer be undone. Its semi-sync
-     * commits wait for replicas that are stopped, so they are released as by a fence.
+     * commits wait for replicas that are stopped, so the plan releases those commits, as fencing does.
      */
     public Plan setReturnedPrimaryReadOnly(PrimaryFailure failure) {
         return new PromotionSteps(policy, failure).setReturnedPrimaryReadOnly();
@@ -302,7 +303,7 @@ public final class DeadPrimaryPlanner {
             List<Objection> found =
                     new ArrayList<>(isMeasured ? rules.objections(candidate) : rules.staticObjections(candidate));
             if (candidate.positioning().isEmpty() && !candidateSet.areComparedByCoordinates()) {
-                found.add(Objection.overridable("it has no GTIDs, and others have"));
+                found.add(Objection.overridable("it does not use GTIDs, while other replicas do"));
             }
             if (candidateSet.isIncomparable(candidate)) {
                 found.add(Objection.overridable("it read the binary log of "
@@ -331,7 +332,7 @@ public final class DeadPrimaryPlanner {
         if (failure.writableOtherCoPrimary().isPresent()) {
             InstanceKey otherCoPrimary = failure.writableOtherCoPrimary().get();
             return Optional.of(Refusal.of(
-                    otherCoPrimary + ", the other co-primary, is writable, so no second server is made writable; run"
+                    otherCoPrimary + ", the other co-primary, is writable, and promoting a replica would leave two writable servers; run"
                             + " set-read-only on it first, or promote it",
                     verdicts));
         }

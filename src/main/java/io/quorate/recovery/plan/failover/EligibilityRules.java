@@ -55,7 +55,7 @@ final class EligibilityRules {
         addBacklogObjection(candidate, found);
         if (candidate.gap().isEmpty() && lacksOwnTransactions(candidate)) {
             found.add(new Objection(
-                    "it lacks transactions that it wrote itself, and skips them unless its server_id has changed",
+                    "it lacks transactions that it wrote itself, and would skip them in a catch-up unless its server_id has changed",
                     Drawback.MINOR_FLAW));
         }
         candidate
@@ -178,8 +178,8 @@ final class EligibilityRules {
 
     private void addMinorityObjections(Instance instance, List<Objection> found) {
         if (majority.version().isOlderSeriesThan(instance.version())) {
-            found.add(minorFlaw("its version " + instance.version().series() + " is above the "
-                    + majority.version().series() + " of most replicas"));
+            found.add(minorFlaw("its version " + instance.version().series() + " is newer than version "
+            + majority.version().series() + ", which most replicas run"));
         }
         if (instance.binaryLog().formatRank() > majority.formatRank()) {
             found.add(minorFlaw("its binlog_format is " + instance.binaryLog().format() + ", unlike most replicas"));

@@ -39,9 +39,9 @@ final class ErrantSinceProbe {
     }
 
     private static GtidSet writtenByReplica(MariaDbGtidSet executed, long serverId, GtidSet known) {
-        List<MariaDbGtid> own = executed.subtract(known).lastGtids().stream()
+        List<MariaDbGtid> localGtids = executed.subtract(known).lastGtids().stream()
                 .filter(head -> head.server() == serverId)
                 .toList();
-        return MariaDbGtidSet.of(own);
+        return MariaDbGtidSet.of(localGtids);
     }
 }

@@ -11,7 +11,7 @@ import java.util.List;
  *
  * @param alternatives replicas that would then be promoted instead of the predicted successor
  * @param nonDonors replicas from which no candidate could copy those transactions
- * @param canBlockFailover whether {@code nonDonors} alone can acknowledge a semi-sync commit; the failover would then
+ * @param canBlockFailover whether {@code unusableDonors} alone can acknowledge a semi-sync commit; the failover would then
  *     be refused, to avoid losing that commit
  * @param errantDonors replicas whose errant transactions the successor would copy along with the last transactions
  */

@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Everything that a primary had written by some time. If read after the primary was set read-only, this includes every
+ * The transactions that a primary had written at a given time. If read after the primary was set read-only, this includes every
  * commit that it acknowledged.
  *
  * @param executed empty without GTIDs

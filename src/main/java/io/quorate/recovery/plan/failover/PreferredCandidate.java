@@ -22,7 +22,7 @@ final class PreferredCandidate {
     /**
      * Prepares the choice.
      *
-     * @param alternatives eligible candidates that can take over from {@code first}, best first; the earliest that
+     * @param alternatives eligible candidates that can take over from {@code topRanked}, best first; the earliest that
      *     matches a rule is chosen
      */
     PreferredCandidate(Candidate first, ServerLocation failedLocation, List<Candidate> alternatives) {
@@ -32,7 +32,7 @@ final class PreferredCandidate {
                 alternatives.stream().filter(t -> !t.key().equals(first.key())).toList();
     }
 
-    /** The candidate to promote instead of {@code first}; empty if {@code first} is to be promoted. */
+    /** The candidate to promote instead of the top-ranked one; empty if the top-ranked one should be promoted. */
     Optional<Choice> choose() {
         if (isPreferred(first) && isAt(failedLocation, first)) {
             return Optional.empty();
@@ -57,12 +57,12 @@ final class PreferredCandidate {
         return find(
                         PreferredCandidate::isNeutral,
                         c -> isAt(failedLocation, c),
-                        "neutral and in the primary's location" + reasonSuffix)
+                        "a neutral candidate in the primary's location" + reasonSuffix)
                 .or(() -> find(
                         PreferredCandidate::isNeutral,
                         c -> isAt(first.member().place(), c),
-                        "neutral and in the same location as the most advanced replica" + reasonSuffix))
-                .or(() -> find(PreferredCandidate::isNeutral, c -> true, "neutral" + reasonSuffix));
+                        "a neutral candidate in the same location as the most advanced replica" + reasonSuffix))
+                .or(() -> find(PreferredCandidate::isNeutral, c -> true, "a neutral candidate" + reasonSuffix));
     }
 
     private Optional<Choice> find(Predicate<Candidate> rule, Predicate<Candidate> location, String reason) {

@@ -85,8 +85,8 @@ public record PrimaryFailure(
      * A copy that treats the failed server as a co-primary. Unless an operator named a successor, the other co-primary
      * is the only possible successor if the policy says so or if it is already writable.
      *
-     * <p>The exception is an other co-primary that failed earlier, was replaced and has not returned. The failed server
-     * was then the only primary, and the best replica is promoted.
+     * <p>That rule does not apply if the other co-primary failed earlier, was replaced and has not returned. The failed
+     * server was then the only primary, and the best replica is promoted.
      *
      * @param recoveries the whole recovery history
      */

@@ -170,7 +170,7 @@ final class PromotionSteps {
             stages.add(new Stage("Repoint the other replicas to " + successor.key(), immediate));
         }
         if (!postponed.isEmpty()) {
-            stages.add(new Stage("Repoint the late replicas to " + successor.key(), postponed));
+            stages.add(new Stage("Repoint the lagging or delayed replicas to " + successor.key(), postponed));
         }
         return new Plan(stages);
     }

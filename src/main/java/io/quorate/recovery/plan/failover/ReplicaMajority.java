@@ -9,7 +9,7 @@ import java.util.TreeMap;
 
 /**
  * The most common version and binlog format among the replicas. Promoting a server with a later version or a
- * higher-ranked format would strand the replicas that cannot read its log. A tie goes to the lower version and format.
+ * higher-ranked format would lose the replicas that cannot read its log. A tie goes to the lower version and format.
  *
  * @param version a version of the most common release series
  * @param formatRank the most common {@link io.quorate.model.BinaryLog#formatRank()}

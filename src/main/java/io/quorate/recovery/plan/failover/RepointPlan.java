@@ -24,7 +24,7 @@ final class RepointPlan {
      *
      * @param reached the failed primary's transactions that this server has; empty if unknown
      * @param isLogEndShared whether a replica with the same progress can start where this server's binary log ended
-     *     before it took writes. That requires this server to have executed all of {@code reached}, and its log to hold
+     *     before it took writes. That requires this server to have executed all of {@code progress}, and its log to hold
      *     nothing that such a replica lacks
      */
     record NewPrimary(Instance instance, Optional<ReplicationProgress> reached, boolean isLogEndShared) {

@@ -5,9 +5,9 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Finds transactions that the failed primary executed and no reachable replica received. The primary's side comes from
- * its last probe. Unless the primary was read-only by then, later transactions are unknown, so an empty result does not
- * prove that nothing is lost.
+ * Finds transactions that the failed primary executed and no reachable replica received. The primary's transactions
+ * are known from its last probe. Unless the primary was read-only by then, later transactions are unknown, so an empty
+ * result does not prove that nothing is lost.
  */
 final class UnreceivedTransactions {
 

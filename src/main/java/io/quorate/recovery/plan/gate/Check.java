@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The result of one gate.
+ * The result of checking one {@link Gate}, a precondition of a recovery.
  *
  * @param message one sentence with the values that decided the result
  * @param setBy the configuration key or command that controls the gate; empty if there is none

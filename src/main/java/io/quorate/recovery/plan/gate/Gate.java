@@ -50,11 +50,11 @@ public enum Gate {
     AGREEMENT(
             "Do enough nodes see the failure?",
             "With quorum agreement, a majority of all voting nodes must fail to reach the server. A node that is"
-                    + " down has no vote. Manual recoveries need none."),
+                    + " down has no vote. Manual recoveries need no vote."),
     SUCCESSOR(
             "Is there an eligible successor?",
             "Each replica is checked against the promotion rules, the data center and region constraints,"
-                    + " the lag limits, the ignored hosts and its replication filters. The message lists why each was"
+                    + " the lag limits, the ignored hosts and its replication filters. The message lists why each replica was"
                     + " excluded."),
     PRIVILEGES(
             "Does the topology account have the required privileges?",

@@ -327,7 +327,10 @@ public final class RecoveryGate {
         return recovery.blocks(kind.kind(), failure.key(), failure.clusterName());
     }
 
-    /** A candidate whose replication is reset forms a cluster of its own, with the replicas that already follow it. */
+    /**
+     * Whether the running failover may be changing the failed server. The cluster name does not show that, because a
+     * candidate whose replication is reset forms a cluster of its own with the replicas that already follow it.
+     */
     private boolean isChangedBy(RecoveryRecord running) {
         InstanceKey key = failure.key();
         return running.kind().replacesPrimary()

@@ -53,7 +53,7 @@ final class AgreementCheck {
                 .filter(entry -> entry.node().isLegacy() && entry.node().isActive())
                 .count();
         String message = able + " of " + voters.size() + " nodes can vote"
-                + (legacy == 0 ? "" : "; they decide for " + legacy + " not yet upgraded");
+                + (legacy == 0 ? "" : "; they also decide on behalf of " + legacy + " node(s) not yet upgraded");
         return able + legacy > voters.size() / 2
                 ? Check.pass(Gate.AGREEMENT, message, KEY)
                 : Check.fail(Gate.AGREEMENT, "only " + message, KEY, "see which nodes cannot vote: GET /api/v2/nodes");

@@ -32,13 +32,13 @@ final class AssumptionWarnings {
 
     static List<Warning> of(ReadinessEvaluator readinessEvaluator) {
         Topology topology = readinessEvaluator.snapshot().topology();
-        AssumptionWarnings warnings = new AssumptionWarnings(readinessEvaluator);
+        AssumptionWarnings collector = new AssumptionWarnings(readinessEvaluator);
         Optional<InstanceKey> primary = topology.primary().map(Member::key);
         topology.members().stream()
                 .filter(Member::isLastCheckValid)
                 .flatMap(member -> member.instance().stream())
-                .forEach(server -> warnings.addServer(server, primary.equals(Optional.of(server.key()))));
-        return warnings.found;
+                .forEach(server -> collector.addServer(server, primary.equals(Optional.of(server.key()))));
+        return collector.found;
     }
 
     private void add(Kind kind, String sentence) {
@@ -49,7 +49,7 @@ final class AssumptionWarnings {
         server.hindrances()
                 .unanswered()
                 .forEach((subject, error) ->
-                        add(Kind.UNANSWERED_QUERY, server.key() + " gave no answer for " + subject + ": " + error));
+                        add(Kind.UNANSWERED_QUERY, server.key() + " did not answer the query for " + subject + ": " + error));
         addServerId(server);
         // Group Replication sets read_only itself, and neither semi-sync nor a failover by Quorate applies.
         if (server.group().isPresent() || server.isBinlogServer()) {

@@ -42,7 +42,7 @@ public record Defect(String sentence, String remedy) {
         if (primary.isReadOnly()) {
             return Optional.of(new Defect(
                     "the cluster accepts no writes: its primary " + key + " is read-only",
-                    "if it has all the data and is not fenced: quorate-client set-writeable " + ShellWord.of(key)));
+                    "if it has all the data and is not fenced, run: quorate-client set-writeable " + ShellWord.of(key)));
         }
         if (!primary.binaryLog().isEnabled()) {
             return Optional.of(new Defect(

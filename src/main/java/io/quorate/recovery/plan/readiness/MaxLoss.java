@@ -1,6 +1,6 @@
 package io.quorate.recovery.plan.readiness;
 
-/** The most that a failover loses of the commits that clients saw succeed. */
+/** The worst-case loss, in a failover, of commits that were acknowledged to clients. */
 public enum MaxLoss {
     /** Nothing: every commit waits for a replica that the failover reads. */
     NONE,

@@ -388,7 +388,7 @@ public final class ReadinessEvaluator {
         }
         return rules.hookProblem()
                 .map(problem -> Check.fail(
-                        Gate.HOOKS, problem, "ProcessesShellCommand", "install that shell, or name another one"))
+                        Gate.HOOKS, problem, "ProcessesShellCommand", "install that shell, or configure a different shell"))
                 .orElseGet(() -> Check.pass(Gate.HOOKS, "no problem found with the hooks", "ProcessesShellCommand"));
     }
 }

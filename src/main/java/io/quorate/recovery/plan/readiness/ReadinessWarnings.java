@@ -167,7 +167,7 @@ final class ReadinessWarnings {
                     "only " + reachable + (reachable == 1 ? " replica of " : " replicas of ")
                             + readinessForecast.server()
                             + (reachable == 1 ? " answers" : " answer") + ", and FailureConfirmationReplicas requires "
-                            + required + ": " + (reachable == 1 ? "its" : "their") + " confirmation would be enough");
+                            + required + ": " + (reachable == 1 ? "its" : "their") + " confirmation alone would trigger a failover");
         }
     }
 
@@ -264,7 +264,7 @@ final class ReadinessWarnings {
             if (obstacle.isEmpty()) {
                 add(
                         Kind.LOST_REPLICA,
-                        lost.getKey() + " would stay behind if " + readinessForecast.server() + " died: "
+                        lost.getKey() + " would get no new source if " + readinessForecast.server() + " died: "
                                 + lost.getValue());
             }
         }

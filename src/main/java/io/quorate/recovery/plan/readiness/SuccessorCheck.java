@@ -102,7 +102,7 @@ final class SuccessorCheck {
                 "",
                 verdicts.isEmpty()
                         ? "make sure that a replica is reachable and replicating"
-                        : "resolve the reasons that exclude one of the replicas");
+                        : "make one of the replicas eligible by fixing the problems listed for it");
     }
 
     /** The objections against each replica if there are at most three, otherwise against the first. */

@@ -68,7 +68,7 @@ public record SuccessorForecast(
             case CO_PRIMARY -> ofPrimary(failure.ofCoPrimary(policy, recoveries), policy);
             case INTERMEDIATE_SOURCE -> ofSource(failure, new IntermediatePlanner(), policy, now);
             case GROUP_MEMBER -> ofSource(failure, new GroupMemberPlanner(), policy, now);
-            case SEMI_SYNC, WRITABILITY, TAKEOVER -> none("it is not replaced");
+            case SEMI_SYNC, WRITABILITY, TAKEOVER -> none("this kind of recovery replaces no server");
         };
     }
 
@@ -129,7 +129,7 @@ public record SuccessorForecast(
         Map<InstanceKey, String> lostReplicas = preview.prediction().skipped();
         Optional<InstanceKey> first = planner.next(relocationState, List.of()).map(round -> round.target());
         return new SuccessorForecast(
-                first.map(key -> Check.pass(Gate.SUCCESSOR, key + " can take its replicas", ""))
+                first.map(key -> Check.pass(Gate.SUCCESSOR, key + " can become the new source of the failed server's replicas", ""))
                         .orElseGet(() -> Check.fail(
                                 Gate.SUCCESSOR,
                                 "no replica of " + failure.failed() + " can be moved",

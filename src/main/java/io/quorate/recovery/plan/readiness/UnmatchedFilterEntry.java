@@ -15,9 +15,9 @@ import java.util.function.Predicate;
  *
  * @param key the configuration key that holds the entry
  * @param entry as written in the configuration
- * @param matcher what the entry should match: {@code cluster} or {@code host}
+ * @param targetKind what the entry should match: {@code cluster} or {@code host}
  */
-public record UnmatchedFilterEntry(String key, String entry, String matcher) {
+public record UnmatchedFilterEntry(String key, String entry, String targetKind) {
 
     /** A cluster's name and alias. A filter entry can match either. */
     public record ClusterName(String name, String alias) {}
@@ -61,6 +61,6 @@ public record UnmatchedFilterEntry(String key, String entry, String matcher) {
 
     /** For example {@code RecoverMasterClusterFilters: "alias=ordres" matches no known cluster}. */
     public String sentence() {
-        return key + ": \"" + entry + "\" matches no known " + matcher;
+        return key + ": \"" + entry + "\" matches no known " + targetKind;
     }
 }

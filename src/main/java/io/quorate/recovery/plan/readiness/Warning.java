@@ -7,6 +7,7 @@ package io.quorate.recovery.plan.readiness;
  */
 public record Warning(Kind kind, String sentence) {
 
+    /** The constants' names appear in lower case in the API, and so must not change. */
     public enum Kind {
         /** No candidate would be left for a second failover. */
         LAST_CANDIDATE,
@@ -18,7 +19,7 @@ public record Warning(Kind kind, String sentence) {
         LAST_RESORT,
         /** A downtimed replica ranks after the others, and would still be promoted if it were the only candidate. */
         DOWNTIMED_REPLICA,
-        /** A filter keeps or kept rows from a replica. */
+        /** A replica may lack rows because of a current or former replication or binary log filter. */
         INCOMPLETE_DATA,
         /** Errant transactions of a replica could be copied to the successor. */
         ERRANT_DONOR,
@@ -30,9 +31,9 @@ public record Warning(Kind kind, String sentence) {
         SCHEDULED_EVENTS,
         /** The successor is in another data center. */
         OTHER_DATA_CENTER,
-        /** The successor has much to apply before it can take writes. */
+        /** The successor has a large backlog to apply before it can accept writes. */
         SLOW_PROMOTION,
-        /** Transactions that a replica holds would stay behind. */
+        /** The successor would lack transactions that another replica holds. */
         KNOWN_LOSS,
         /** Semi-sync is on, but a commit may succeed before any replica has it. */
         IMPATIENT_SEMI_SYNC,

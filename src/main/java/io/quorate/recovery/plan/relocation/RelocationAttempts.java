@@ -84,7 +84,7 @@ final class RelocationAttempts {
         for (InstanceKey replica : state.pending()) {
             List<String> against = new ArrayList<>();
             targets.forEach(target -> reason(target, replica)
-                    .ifPresent(explanation -> against.add("not below " + target + ": " + explanation)));
+                    .ifPresent(explanation -> against.add("cannot move below " + target + ": " + explanation)));
             all.put(replica, targets.isEmpty() ? noTargetReason : String.join("; ", against));
         }
         state.unreachable().forEach(key -> all.put(key, "it is unreachable"));

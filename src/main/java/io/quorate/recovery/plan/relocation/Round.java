@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 /**
  * Replicas that are moved in parallel below one target.
  *
- * @param replicas those that can be moved there; the plan has steps for each
+ * @param replicas the replicas that can be moved below the target; the plan has steps for each
  * @param reason why this target was chosen
  * @param movesReplacement whether the moved replica is to become the source of the others
  */
@@ -19,9 +19,9 @@ public record Round(
         replicas = List.copyOf(replicas);
     }
 
-    /** For the recovery's timeline: {@code db4:3306, db5:3306 go below db3:3306: …}. */
+    /** For the recovery's timeline: {@code db4:3306, db5:3306 move below db3:3306: …}. */
     public String describe() {
         String names = replicas.stream().map(InstanceKey::toString).collect(Collectors.joining(", "));
-        return names + (replicas.size() == 1 ? " goes below " : " go below ") + target + ": " + reason;
+        return names + (replicas.size() == 1 ? " moves below " : " move below ") + target + ": " + reason;
     }
 }

@@ -121,7 +121,7 @@ record SiblingTargets(List<InstanceKey> local, List<InstanceKey> remote, Map<Ins
         boolean isOfTheSameKind = failed.map(
                         f -> f.isBinlogServer() == instance.isBinlogServer() && isFiltered(f) == isFiltered(instance))
                 .orElse(true);
-        return isOfTheSameKind ? Optional.empty() : Optional.of("its replication filters or server type differ");
+        return isOfTheSameKind ? Optional.empty() : Optional.of("its replication filters or server type differ from the failed server's");
     }
 
     private static boolean isFiltered(Instance instance) {

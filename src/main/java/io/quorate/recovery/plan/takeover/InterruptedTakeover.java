@@ -46,7 +46,7 @@ public final class InterruptedTakeover {
     private final List<InstanceKey> siblings;
 
     /**
-     * The replicas that were running then, and that the takeover may have stopped for a move. An older release also
+     * The replicas that were running when the takeover began, and that the takeover may have stopped for a move. An older release also
      * lists replicas that an operator had stopped.
      */
     private final List<InstanceKey> pausedReplicas;
@@ -139,8 +139,8 @@ public final class InterruptedTakeover {
     }
 
     /**
-     * Whether the target caught up with the read-only primary, committed more and restarted. Without a restart, its further
-     * transactions are errant ones or come from another channel.
+     * Whether the target caught up with the read-only primary, committed more transactions and then restarted. If it
+     * did not restart, its extra transactions are errant or come from another channel.
      */
     private boolean isTargetAhead() {
         boolean hasRestarted = fresh.member(target)

@@ -121,7 +121,7 @@ final class PreFlight {
         if (Stream.of(primary, target).anyMatch(i -> i.group().isPresent())) {
             obstacle(
                     RefusalCode.GROUP_MEMBER,
-                    "one of the two is a member of a replication group, which elects its own primary",
+                    "the primary or the target is a member of a replication group, which elects its own primary",
                     "use group_replication_set_as_primary");
         }
         if (!pair.primary().observation().otherChannels().isEmpty()) {
@@ -150,8 +150,8 @@ final class PreFlight {
         } else if (pair.targetChannel().isReplicating() && !pair.target().lagsAtMost(limit)) {
             obstacles.add(new Refusal(
                             RefusalCode.LAGS,
-                            target.key() + " lags by " + target.lag() + ", at most " + limit.toSeconds()
-                                    + " s are accepted (ReasonableMaintenanceReplicationLagSeconds)",
+                            target.key() + " lags by " + target.lag() + ", but at most " + limit.toSeconds()
+                                    + " s of lag is allowed (ReasonableMaintenanceReplicationLagSeconds)",
                             "wait until it has caught up")
                     .because(Cause.TARGET_LAGS.of(target.key())));
         }
@@ -183,7 +183,7 @@ final class PreFlight {
         if (cause != Cause.OLDER_VERSION && cause != Cause.BINLOG_FORMAT) {
             obstacle(RefusalCode.CANNOT_REPLICATE, reason, "choose another target");
         } else if (!request.startsOldPrimary()) {
-            notes.add(reason + "; it is left stopped: fix that before you start it");
+            notes.add(reason + "; its replication is left stopped: fix the incompatibility before you start it");
         } else if (cause == Cause.OLDER_VERSION) {
             obstacle(RefusalCode.CANNOT_REPLICATE, reason, leaveStopped + ", or set LowerReplicaVersionAllowed");
         } else {
@@ -225,7 +225,7 @@ final class PreFlight {
                         "set ReplicationCredentialsQuery, or use graceful-master-takeover, which leaves "
                                 + primary.key() + " stopped");
             } else {
-                notes.add(message + "; set it by hand afterwards");
+                notes.add(message + "; configure the account manually after the takeover");
             }
         }
         if (takeoverProbe.mayReplicate().filter(may -> !may).isPresent()) {

@@ -65,7 +65,7 @@ final class RoleCheck {
         checkSemiSync();
         events.obstacle()
                 .ifPresentOrElse(
-                        cause -> refuse(cause, "fix that, or turn moveScheduledEvents off for the cluster"),
+                        cause -> refuse(cause, "fix this problem, or turn moveScheduledEvents off for the cluster"),
                         () -> events.warning().ifPresent(notes::add));
     }
 

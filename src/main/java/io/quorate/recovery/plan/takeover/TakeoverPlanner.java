@@ -43,7 +43,7 @@ public final class TakeoverPlanner {
                         RefusalCode.WRONG_STATE,
                         "Cannot deduce the master of cluster " + topology.name() + ": found " + primaries.size()
                                 + " masters" + (primaries.isEmpty() ? "" : ": " + found),
-                        "a cluster with one primary is needed")
+                        "a takeover requires a cluster with exactly one primary")
                 .because(Cause.NO_SINGLE_PRIMARY.of(topology.name())));
     }
 
@@ -127,7 +127,7 @@ public final class TakeoverPlanner {
     private static Checked<Chosen> designated(InstanceKey requested, InstanceKey primary, List<InstanceKey> replicas) {
         if (requested.equals(primary)) {
             return Checked.refused(new Refusal(
-                            RefusalCode.BAD_ARGUMENT, requested + " is the primary already", "name one of " + replicas)
+                            RefusalCode.BAD_ARGUMENT, requested + " is already the primary", "name one of " + replicas)
                     .because(Cause.TARGET_NOT_DIRECT.of(requested)));
         }
         return replicas.contains(requested)

@@ -178,7 +178,7 @@ public final class InterruptedRecoveries {
             List<String> steps = new ArrayList<>();
             steps.add("abandoned because no other node could resume it within " + RESUME_TIMEOUT.toSeconds() + " s: "
                     + Abandonment.of(recovery, now).reason());
-            Abandonment.serverStates(recovery, observations).forEach(state -> steps.add("left: " + state));
+            Abandonment.serverStates(recovery, observations).forEach(state -> steps.add("last known state: " + state));
             abandon(recovery, steps, now);
         }
     }

@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes one recovery through its stages: record the failure and run the detection hooks ("announce"), register the
- * recovery in the Raft log, run the pre-recovery hooks, run the procedure, record the result ("resolve"), and run the
+ * Takes one recovery through its stages: record the failure and run the detection hooks, register the
+ * recovery in the Raft log, run the pre-recovery hooks, run the procedure, record the result, and run the
  * post-recovery hooks.
  *
  * <p>No statement changes a server once this node has lost the leadership under which the recovery began. The recovery

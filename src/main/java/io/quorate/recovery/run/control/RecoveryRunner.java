@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Starts every recovery of this node: automatic, requested, forced, planned and resumed. Tracks which recoveries are
- * running, and cancels a "lesser" recovery that would delay a failover. A lesser recovery replaces no primary; it only
+ * running, and cancels a "minor" recovery that would delay a failover. A minor recovery replaces no primary; it only
  * moves replicas or adjusts settings. Thread-safe.
  */
 public final class RecoveryRunner {

@@ -71,7 +71,7 @@ final class Registration {
      */
     Optional<NotAttempted> register() {
         if (request.kind().isEmpty()) {
-            return Optional.of(new NotAttempted(request.uid(), "no recovery exists for " + failure.analysis()));
+            return Optional.of(new NotAttempted(request.uid(), "there is no recovery procedure for " + failure.analysis()));
         }
         List<Check> checks =
                 request.isTakeover() ? List.of() : checks(request.kind().get());

@@ -15,7 +15,7 @@ final class Aborted extends Exception {
         NOTHING,
         /** The replicas return to the old primary, and their I/O threads are restarted. */
         FREEZE,
-        /** A running primary whose writes the failover stopped accepts them again; see {@link LivePrimary}. */
+        /** Writes are re-enabled on a running primary that the failover set read-only; see {@link LivePrimary}. */
         READ_ONLY,
         FREEZE_AND_READ_ONLY;
 

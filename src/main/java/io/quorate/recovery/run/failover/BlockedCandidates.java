@@ -100,7 +100,7 @@ final class BlockedCandidates {
     List<InstanceKey> awaitAnyFree(List<ReplicaPosition> candidates, FailedPrimary.ReturnPoll primary) {
         List<InstanceKey> keys =
                 candidates.stream().map(ReplicaPosition::key).sorted().toList();
-        context.record("all candidates are blocked; writes are unavailable until one of them is free: " + keys
+        context.record("all candidates are blocked; writes are unavailable until one is unblocked: " + keys
                 + "; to continue, end the backup or kill the blocking session on one of them");
         while (true) {
             Map<InstanceKey, Blockage> blocked = Blockages.find(candidates, context);

@@ -12,10 +12,10 @@ import java.util.Optional;
 final class Candidate {
     RecoveryPlan plan;
 
-    /** See {@link WithdrawnTransactions}. */
+    /** Describes transactions that this candidate can no longer get; see {@link WithdrawnTransactions}. */
     Optional<String> loss = Optional.empty();
 
-    /** Its GTIDs after the catch-up; empty before that, and without GTIDs. */
+    /** The candidate's GTIDs after the catch-up; empty before that, and without GTIDs. */
     Optional<GtidSet> executed = Optional.empty();
 
     /** Every step of this attempt so far. */

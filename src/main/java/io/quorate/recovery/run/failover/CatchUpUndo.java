@@ -28,7 +28,7 @@ final class CatchUpUndo {
         this.before = before;
     }
 
-    /** Notes steps that were run to promote a candidate. */
+    /** Records steps that were run to promote a candidate. */
     void record(PlanReport report) {
         planReturns(report);
         boolean isReversible = report.servers().stream()
@@ -38,7 +38,7 @@ final class CatchUpUndo {
         isComplete &= isReversible || Progress.changed(report).isEmpty();
     }
 
-    /** Notes a catch-up whose wait was ended early because the primary is back. */
+    /** Records a catch-up whose wait was ended early because the primary is back. */
     void recordAbandoned(PlanReport report) {
         planReturns(report);
         isComplete &= returns.keySet().containsAll(Progress.changed(report));

@@ -108,6 +108,7 @@ final class CatchUpWatch implements StepGuard, AutoCloseable {
         return Duration.between(lastProgress, now).compareTo(STALL_LIMIT) >= 0;
     }
 
+    /** Stores the given positions, and returns whether any of them has changed since the previous call. */
     private boolean hasMoved(Map<InstanceKey, ReplicaPosition> latest) {
         boolean hasMoved = false;
         for (ReplicaPosition position : latest.values()) {
@@ -156,9 +157,9 @@ final class CatchUpWatch implements StepGuard, AutoCloseable {
                         frozen.connecting(),
                         found.stalled()));
         if (alternative.isPresent()) {
-            context.record(candidate + " gives way to another candidate; " + state);
+            context.record(candidate + " is dropped in favor of another candidate; " + state);
         } else if (!isReported) {
-            context.record("still waiting for " + candidate + ", because no other candidate is free and keeps as much; "
+            context.record("still waiting for " + candidate + ", because every other candidate is blocked or would lose more; "
                     + state);
         }
         isReported = true;

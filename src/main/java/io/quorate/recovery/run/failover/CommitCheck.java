@@ -76,8 +76,8 @@ final class CommitCheck {
             if (deadline.isOver()) {
                 return Optional.of(cannotCommit("semi-sync needs "
                         + Plurals.of(semiSync.waitForReplicas(), "acknowledging replica") + " and has "
-                        + semiSync.sourceClients() + ". Commits resume when enough replicas follow;"
-                        + " disable-semi-sync-master accepts them without"));
+                        + semiSync.sourceClients() + ". Commits resume when enough replicas connect;"
+                        + " to commit without acknowledgements, run disable-semi-sync-master"));
             }
             tasks.sleep(PROBE_INTERVAL);
         }

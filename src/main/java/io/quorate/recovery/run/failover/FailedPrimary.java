@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a {@link PrimaryFailover} checks and waits for before another server takes the failed primary's writes: whether the
- * primary is back, whether it is only stalled, and whether it is fenced.
+ * The checks and waits that a {@link PrimaryFailover} performs on the failed primary before another server accepts
+ * writes: whether the primary is back, whether it is only stalled, and whether it is fenced.
  *
  * <p>Any thread may check for the primary's return. The other methods belong to the failover's thread.
  */

@@ -8,13 +8,13 @@ enum FailoverPhase {
     INSPECT,
     /** Stops the replicas' I/O threads and reads what each replica has received. */
     FREEZE,
-    /** Chooses the candidate, and waits for a blocked replica where that gives a better one. */
+    /** Chooses the candidate, and waits for a blocked replica if that gives a better candidate. */
     SELECT,
     /** The candidate applies its relay logs and fetches what other replicas have. */
     CATCH_UP,
     /** Runs the fencing hooks. The last phase after which the replicas can return to the old primary. */
     FENCE,
-    /** Checks that the candidate is complete, and resets its replication. */
+    /** Checks that the candidate has all transactions, and resets its replication. */
     PROMOTE,
     /** Turns {@code read_only} off on the candidate. */
     MAKE_WRITABLE,

@@ -41,10 +41,13 @@ final class FailoverState {
     /** The replicas that cannot apply or stop at the moment, for example during a backup. */
     final Map<InstanceKey, Blockage> blocked = new TreeMap<>();
 
-    /** Whether an interrupted recovery may have promoted a candidate that this one gives up. No undo reverts that. */
+    /**
+     * Whether an interrupted recovery may have promoted a candidate that this recovery has abandoned.
+     * Such a promotion cannot be undone.
+     */
     boolean hasGivenUpPromotion;
 
-    /** The candidates that were given up and may have had their replication reset. */
+    /** The candidates that were abandoned and may have had their replication reset. */
     final Set<InstanceKey> lostCandidates = new TreeSet<>();
 
     FailoverState(RecoveryContext context) {

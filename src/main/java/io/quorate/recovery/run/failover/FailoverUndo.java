@@ -69,8 +69,9 @@ final class FailoverUndo {
     }
 
     /**
-     * Before the promotion, an unexpected exception is undone like a refusal. Later it leaves the recovery open, so that it is
-     * resumed from the servers' state. A resumed failover that fails there too ends, with no undo.
+     * Handles an unexpected exception. Before the promotion, the failover's changes are undone as for a refusal. From
+     * the promotion on, the recovery stays open, so that it is resumed from the servers' state. If the failover was
+     * already a resumed one, it ends instead, and nothing is undone.
      */
     Aborted afterInternalError(RuntimeException error) {
         String reason = "internal error: " + error;

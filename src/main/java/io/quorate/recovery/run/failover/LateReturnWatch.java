@@ -70,7 +70,7 @@ final class LateReturnWatch implements AutoCloseable {
         return !isClosed;
     }
 
-    /** Whether the old primary may have been set read-only. Final once the watch is closed. */
+    /** Whether the old primary may have been set read-only. Does not change once the watch is closed. */
     boolean hasIntervened() {
         return hasIntervened;
     }

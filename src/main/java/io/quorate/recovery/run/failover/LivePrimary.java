@@ -28,7 +28,7 @@ final class LivePrimary {
     /** Whether this recovery, or the interrupted one that it resumes, may have set the primary read-only. */
     private boolean mayBeReadOnly;
 
-    /** The same for {@code offline_mode}. */
+    /** Whether this recovery, or the interrupted one that it resumes, may have enabled {@code offline_mode}. */
     private boolean mayBeOffline;
 
     private boolean isReadOnlyByForce;
@@ -95,7 +95,7 @@ final class LivePrimary {
         }
     }
 
-    /** Without this mark in its status, the server would keep {@code offline_mode} after it has rejoined. */
+    /** Records {@code offline_mode} in the server's status, so that the setting is turned off when it rejoins. */
     private void recordOfflineMode(InstanceKey primary) throws Aborted {
         Tasks tasks = context.tasks();
         Outcome outcome;

@@ -351,7 +351,7 @@ public final class PrimaryFailover implements Procedure {
         phases.enter(FailoverPhase.PROMOTE);
         InstanceKey key = candidate.key();
         Plan read = Plan.of(Stage.of(
-                "Check that " + key + " is complete",
+                "Check that " + key + " has all transactions",
                 ServerSteps.of(key, ServerSteps.FailurePolicy.ABORT, new Step.ReadPositions(key))));
         if (!steps.run(candidate, read)) {
             return false;

@@ -24,7 +24,7 @@ final class ReplicaReader {
     }
 
     /**
-     * Reads the replicas' positions. An asynchronous replica that does not reply is given up after a few seconds. A
+     * Reads the replicas' positions. An asynchronous replica that does not reply is skipped after a few seconds. A
      * semi-sync replica gets the whole statement timeout, because it may hold the only copy of an acknowledged commit.
      */
     Measurement read(PrimaryFailure failure) {

@@ -7,7 +7,7 @@ import java.util.Collection;
 
 /**
  * Closes connections whose call has had no reply for a few seconds. A server whose status query hangs may still answer
- * pings, and would otherwise delay a failover for the whole statement timeout. Each reply restarts the time, so a slow
+ * pings, and would otherwise delay a failover for the whole statement timeout. Each reply restarts the timer, so a slow
  * call to a distant server is not interrupted.
  */
 final class ReplyTimeout implements AutoCloseable {

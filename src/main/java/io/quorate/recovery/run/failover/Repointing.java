@@ -101,7 +101,7 @@ final class Repointing {
         progress.add(moved.report());
         Optional<String> interruption = moved.report().interruption();
         if (interruption.isPresent()) {
-            progress.error("replicas were not all moved: " + interruption.get());
+            progress.error("not all replicas were repointed: " + interruption.get());
             return new Finished(result(tasks.await(binlogEnd)), interruption);
         }
 
@@ -211,8 +211,8 @@ final class Repointing {
     }
 
     /**
-     * A candidate that the interrupted recovery reset and then gave up looks like the read-only primary of another
-     * cluster. Its downtime as a lost server keeps other recoveries from making it writable.
+     * A candidate that the interrupted recovery reset and then abandoned looks like the read-only primary of another
+     * cluster. Marking it as lost gives it a downtime, which keeps other recoveries from making it writable.
      */
     private void loseEarlierCandidates(RecoveryRecord.RecoveryIntent inherited) {
         List<InstanceKey> unaccounted = inherited.cutOff().stream()
@@ -230,7 +230,7 @@ final class Repointing {
     private void recordOutcome() {
         progress.lost().forEach((key, reason) -> context.record("lost: " + key + ": " + reason));
         progress.lost().keySet().forEach(this::reportReplicasOf);
-        context.recordSinceBegun("the others were moved");
+        context.recordSinceBegun("finished repointing the other replicas");
         stepsPerServer(plan.repointing())
                 .filter(replica -> !progress.lost().containsKey(replica.key()))
                 .filter(replica -> replica.steps().stream().noneMatch(Step.StartReplication.class::isInstance))
@@ -239,7 +239,10 @@ final class Repointing {
                         + successor));
     }
 
-    /** The replicas of a server that was unreachable at the diagnosis are repointed; those of any other stay below it. */
+    /**
+     * Reports the replicas that stay below a lost server. If that server was already unreachable at the diagnosis,
+     * its replicas are repointed, so there is nothing to report.
+     */
     private void reportReplicasOf(InstanceKey lost) {
         if (failure.topology().member(lost).filter(Member::isLastCheckValid).isEmpty()) {
             return;

@@ -109,7 +109,10 @@ final class Resumption {
         steps.fenceHalfPromoted(candidate);
     }
 
-    /** The candidate could not be made writable. Another replica replaces it only if it did not answer, and is fenced. */
+    /**
+     * Handles a candidate that could not be made writable. Another replica is promoted only if the candidate was
+     * unreachable and is therefore being fenced; otherwise the failover is aborted.
+     */
     void giveUpPromotion(InstanceKey candidate) throws Aborted {
         state.progress.addParticipant(candidate);
         state.hasGivenUpPromotion = true;
@@ -125,9 +128,8 @@ final class Resumption {
     }
 
     /**
-     * Fences a candidate that the interrupted recovery had chosen and that is now unreachable. If replicas already
-     * point at the candidate, it had become the primary; this recovery is then aborted, because replacing that server
-     * takes a new failover.
+     * Aborts this recovery if replicas already point at the unreachable candidate that the interrupted recovery had
+     * chosen. That candidate had become the primary, so replacing it requires a new failover.
      */
     private void abortIfItHasReplicas(InstanceKey candidate, RecoveryIntent inherited) throws Aborted {
         List<Instance> replicas = probeStoppedReplicas(inherited);

@@ -98,7 +98,12 @@ final class UnmeasuredServers {
         return found;
     }
 
-    /** @param others needed only if this node has never reached the old primary; what they did not write counts as its own */
+    /**
+     * The old primary's transactions that the server has and the successor lacks.
+     *
+     * @param others used only if this node has never probed the old primary; every transaction that none of these
+     *     servers wrote is then attributed to the old primary
+     */
     private Optional<GtidSet> missingFromSuccessor(Instance server, Collection<Instance> others) {
         return successor.executed.flatMap(promoted -> Stream.concat(
                         server.gtid().executed().stream(),

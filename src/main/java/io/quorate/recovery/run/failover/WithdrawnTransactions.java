@@ -27,7 +27,7 @@ final class WithdrawnTransactions {
         first = first.or(() -> Optional.of(measurement));
     }
 
-    /** Empty if the candidate, after its catch-up, lacks none of them. */
+    /** Describes the withdrawn transactions that the candidate lacks after its catch-up; empty if it has them all. */
     Optional<String> describe(PrimaryFailure failure, Measurement latest, ReplicaPosition candidate) {
         return first.filter(before -> before.positions().containsKey(candidate.key()))
                 .filter(before -> !droppedOut(latest).isEmpty())
@@ -36,7 +36,10 @@ final class WithdrawnTransactions {
                         + " failover: " + shortfall);
     }
 
-    /** One sentence that names the servers which may still hold them; none if the failed replicas have no replicas. */
+    /**
+     * A message naming the servers that may still hold these transactions: the replicas of the failed replicas.
+     * Empty if there are no such servers.
+     */
     List<String> possibleHolders(PrimaryFailure failure, Measurement latest) {
         List<InstanceKey> holders = droppedOut(latest).stream()
                 .flatMap(replica -> failure.topology().replicasOf(replica).stream())

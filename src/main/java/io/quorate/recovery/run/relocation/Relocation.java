@@ -36,7 +36,7 @@ import java.util.concurrent.CompletionStage;
  * nothing is changed.
  *
  * <p>A replica that cannot be moved is reported with the reason, and does not stop the others. Blocked replicas go last, so
- * that none becomes the source of a free one, and are retried in the background if they cannot stop.
+ * that none becomes the source of an unblocked replica, and are retried in the background if they cannot stop.
  */
 public final class Relocation implements Procedure {
 
@@ -230,7 +230,7 @@ public final class Relocation implements Procedure {
         planner.reasons(state, history.rounds()).forEach((key, planned) -> {
             String reason = planned.isEmpty() ? "every attempt failed" : planned;
             progress.addLostReplica(key, reason);
-            context.record("left where it is: " + key + ": " + reason);
+            context.record("source unchanged: " + key + ": " + reason);
             if (!state.unreachable().contains(key)) {
                 progress.error(key + " was not moved: " + reason);
             }

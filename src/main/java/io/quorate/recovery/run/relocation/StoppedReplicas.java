@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The replicas that an interrupted round has stopped and not started again. */
+/** The replicas that an interrupted relocation round has stopped and not started again. */
 final class StoppedReplicas {
 
     private StoppedReplicas() {}

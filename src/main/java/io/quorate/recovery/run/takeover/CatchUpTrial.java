@@ -43,11 +43,11 @@ final class CatchUpTrial {
             }
             took = measure(deadline.left());
         } while (took.compareTo(policy.window().dividedBy(2)) > 0);
-        context.record(plan.target() + " catches up with " + plan.primary() + " within " + took.toMillis() + " ms");
+        context.record(plan.target() + " caught up with " + plan.primary() + " within " + took.toMillis() + " ms");
         return Optional.empty();
     }
 
-    /** How long the target takes to reach the primary's current position; the whole allowed outage if it does not. */
+    /** How long the target takes to reach the primary's current position; the allowed write outage if it times out. */
     private Duration measure(Duration limit) throws ServerException {
         ServerGateway primary = context.connections().to(plan.primary());
         ServerGateway target = context.connections().to(plan.target());

@@ -111,7 +111,7 @@ final class PlannedTakeover implements Procedure {
         try {
             outcome = takeOver();
         } catch (RuntimeException e) {
-            // The rest is planned from the servers' state, as after a crash: the primary may be read-only by now.
+            // The primary may be read-only by now, so plan the remaining steps from the servers' state, as after a crash.
             String reason = "internal error: " + e;
             outcome = new Finished(failed(reason), Optional.of(reason));
         }
@@ -162,7 +162,7 @@ final class PlannedTakeover implements Procedure {
      */
     private void storeIntent() throws Aborted {
         RecoveryIntent intent = new RecoveryIntent(plan.pausedReplicas(), Optional.of(plan.target()));
-        abortIfInterrupted(ResumedTakeover.storeIntent(context, intent, "the next recovery phase"));
+        abortIfInterrupted(ResumedTakeover.storeIntent(context, intent, "the takeover's intent"));
     }
 
     private void moveReplicasBelowTarget() throws Aborted {
@@ -205,7 +205,7 @@ final class PlannedTakeover implements Procedure {
     /** Returns the GTIDs that the primary has executed; empty without GTIDs. */
     private Optional<GtidSet> setPrimaryReadOnly() throws Aborted {
         PlanReport report = run(plan.setPrimaryReadOnly(policy.window()));
-        // The statement was not sent, so this node has no write outage to end without its lease.
+        // If the step was interrupted, the statement was never sent, so there are no writes to restore.
         abortIfInterrupted(report.interruption());
         abortIfFailed(report);
         return Optional.ofNullable(report.readings().get(plan.primary())).flatMap(ReplicationStatus::executed);
@@ -244,7 +244,7 @@ final class PlannedTakeover implements Procedure {
 
     private void makeTargetWritable(Deadline outage) throws Aborted {
         if (outage.isOver()) {
-            throw new Aborted(plan.target() + " has executed everything, but not within "
+            throw new Aborted(plan.target() + " applied all transactions, but exceeded the write outage limit of "
                     + outage.limit().toMillis() + " ms");
         }
         StepGuard inTime = () ->
@@ -357,7 +357,7 @@ final class PlannedTakeover implements Procedure {
         return new Relocate(replica, plan.primary())
                 .plan(planContext)
                 .fold(ready -> Optional.of(ready.plan()), refusal -> {
-                    progress.error(replica + " stays where it is: " + refusal.message());
+                    progress.error(replica + " cannot be moved back below the primary: " + refusal.message());
                     return Optional.empty();
                 });
     }

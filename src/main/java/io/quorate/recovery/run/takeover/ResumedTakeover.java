@@ -167,7 +167,10 @@ public final class ResumedTakeover implements Procedure {
         };
     }
 
-    /** A ring of co-primaries can have had the target's name all along. */
+    /**
+     * Whether the cluster has been renamed after the target. A name that the cluster had before the takeover proves
+     * nothing, because a cluster of co-primaries may already have been named after the target.
+     */
     private boolean isRecordedAsPrimary(InstanceKey target) {
         String name = target.toString();
         return !name.equals(interrupted.failure().clusterName())
@@ -193,7 +196,7 @@ public final class ResumedTakeover implements Procedure {
             context.record(target + " is already writable; resuming the remaining steps");
         } else {
             String message =
-                    target + " has been writable and stays the primary, but is read-only now: run set-writeable on it";
+                    target + " was promoted and stays the primary, but is read-only now: run set-writeable on it";
             progress.error(message);
             context.record(message);
         }

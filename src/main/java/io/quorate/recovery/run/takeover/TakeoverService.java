@@ -140,7 +140,7 @@ public final class TakeoverService {
             Optional<String> obstacle = repeatUntilEmpty(cancelLesser);
             if (obstacle.isPresent()) {
                 return notAttempted(primary + " is not recovered yet: " + obstacle.get() + ", for more than "
-                        + LESSER_RECOVERY_TIMEOUT.toSeconds() + " s; retry when that has finished");
+                        + LESSER_RECOVERY_TIMEOUT.toSeconds() + " s; retry when that recovery has finished");
             }
             // The cancelled recovery may have moved replicas, and another failover may have run meanwhile.
             failover = new ForcedFailover(command, probeReplicas(command, primary), rules);
@@ -157,7 +157,7 @@ public final class TakeoverService {
         return outcome instanceof NotAttempted notAttempted ? notAttempted(notAttempted.reason()) : outcome;
     }
 
-    /** A refusal or the result of a dry run; empty if the failover is to run. */
+    /** A refusal or the result of a dry run; empty if the failover should run. */
     private static Optional<RecoveryOutcome> answerWithoutRunning(TakeoverCommand command, ForcedFailover failover) {
         Optional<Refusal> refusal = failover.refusal();
         if (refusal.isPresent()) {
@@ -172,7 +172,7 @@ public final class TakeoverService {
                 : Optional.of(dryRun);
     }
 
-    /** The preview for a dry run, or a refusal if the command names another plan; empty if the plan is to run. */
+    /** The preview for a dry run, or a refusal if the command's plan ID is outdated; otherwise empty. */
     private static Optional<RecoveryOutcome> answerFromPreview(TakeoverCommand command, Preview preview) {
         if (command.isDryRun()) {
             return Optional.of(new Previewed(preview));
@@ -181,7 +181,7 @@ public final class TakeoverService {
                 .filter(wanted -> !wanted.equals(preview.planId()))
                 .map(outdated -> Refused.of(new Refusal(
                         RefusalCode.TOPOLOGY_CHANGED,
-                        "the cluster has changed since that plan was shown; now it would be plan " + preview.planId(),
+                        "the cluster has changed since that plan was shown; the current plan ID is " + preview.planId(),
                         "repeat the dry run")));
     }
 

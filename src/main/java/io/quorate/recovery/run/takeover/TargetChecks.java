@@ -46,7 +46,7 @@ final class TargetChecks {
      * too early, so only reading the executed GTIDs again proves that the target is complete.
      *
      * @param executed the primary's GTIDs when it became read-only
-     * @param limit for all queries together
+     * @param limit the time limit for all queries together
      */
     Optional<String> missingTransactions(GtidSet executed, Duration limit) throws ServerException, TimeoutException {
         Deadline deadline = context.tasks().deadline(limit);
@@ -97,7 +97,7 @@ final class TargetChecks {
 
     /**
      * Whether the primary accepts writes again, as after a restart without {@code read_only} in its option file. Sends no
-     * query after a catch-up that was too short for that. A primary that does not answer counts as read-only.
+     * query if the write outage has been too short for a restart. A primary that does not answer counts as read-only.
      */
     boolean hasPrimaryBecomeWritable(Deadline outage) {
         if (outage.elapsed().compareTo(SHORTEST_RESTART) < 0) {

@@ -27,7 +27,7 @@ final class TimedQuery {
         Optional<Answer<T>> answer = context.tasks().await(pending, limit);
         if (answer.isEmpty()) {
             server.close();
-            throw new TimeoutException("no answer in time");
+            throw new TimeoutException(key + " did not answer a query within " + limit.toMillis() + " ms");
         }
         return answer.get().get();
     }

@@ -19,7 +19,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The last pre-flight check: whether the primary can log in to the target as a replica. Blocks. */
+/** The last pre-flight check: whether the primary can log in to the target as a replica. The check blocks. */
 final class TrialConnection {
     private static final Logger LOG = LoggerFactory.getLogger(TrialConnection.class);
 
@@ -69,7 +69,7 @@ final class TrialConnection {
                     primary + " cannot connect to " + target + " as a replica: " + why,
                     "check the replication account's password, host and grants, the TLS files and the firewall"));
         } catch (ServerException e) {
-            LOG.warn("No trial connection from {} to {} was possible: {}", primary, target, e.getMessage());
+            LOG.warn("Could not test the replication connection from {} to {}: {}", primary, target, e.getMessage());
             return Optional.empty();
         }
     }

@@ -28,8 +28,8 @@ final class WriteRestore {
     private static final Duration GRACE_WITHOUT_LEASE = Duration.ofSeconds(5);
 
     /**
-     * This long after the outage's time limit, a pending statement that sets the primary read-only has certainly taken
-     * effect or timed out.
+     * How long to wait beyond the outage's time limit. By then, a pending statement that sets the primary read-only
+     * has certainly taken effect or timed out.
      */
     private static final Duration PENDING_STATEMENT_MARGIN = Duration.ofSeconds(2);
 

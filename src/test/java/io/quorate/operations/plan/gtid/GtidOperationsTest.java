@@ -40,7 +40,7 @@ class GtidOperationsTest {
     private static RefusalCode refusalCode(PlanningResult planningResult) {
         return planningResult.fold(
                 ready -> {
-                    throw new AssertionError("not refused: " + ready.plan());
+                    throw new AssertionError("expected a refusal, but got this plan: " + ready.plan());
                 },
                 PlanningResult.Refusal::code);
     }

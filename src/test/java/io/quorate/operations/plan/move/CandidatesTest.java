@@ -15,7 +15,7 @@ class CandidatesTest {
 
     private static final List<String> NAMES = List.of("i710", "i720", "i730", "i810", "i820", "i830");
 
-    /** @param overrides keywords for single servers, such as {@code i730:format=ROW|i720:rule=must_not} */
+    /** @param overrides topology keywords for individual replicas, such as {@code i730:format=ROW|i720:rule=must_not} */
     private static Candidates candidates(String commonKeywords, String overrides) {
         StringBuilder topologyText = new StringBuilder("* no-gtid " + commonKeywords + "\ndb1 primary\n");
         for (String name : NAMES) {
@@ -52,7 +52,7 @@ class CandidatesTest {
             an older version ranks first                ; version=8.0.31 ; i810:version=5.7.22                    ; i810 ; i830
             a newer version ranks last                  ; version=5.7.22 ; i710:version=8.0.31                    ; i720 ; i710
             a preferred replica ranks first             ; ''           ; i720:rule=prefer                         ; i720 ; i830
-            no log_replica_updates ranks last           ; ''           ; i710:no-log-updates                      ; i720 ; i710
+            log_replica_updates=OFF ranks last          ; ''           ; i710:no-log-updates                      ; i720 ; i710
             """)
     void ranksReplicasAtTheSamePosition(
             String description, String commonKeywords, String overrides, String first, String last) {
@@ -100,8 +100,8 @@ class CandidatesTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = ';', textBlock = """
-            the most advanced                       ; format=STATEMENT ; ''                                       ; i830
-            skips ROW format among STATEMENT        ; format=STATEMENT ; i830:format=ROW                          ; i820
+            picks the most advanced replica         ; format=STATEMENT ; ''                                       ; i830
+            skips ROW format if most use STATEMENT  ; format=STATEMENT ; i830:format=ROW                          ; i820
             skips a version newer than the majority ; version=5.7.22   ; i830:version=8.0.31                      ; i820
             picks the older version on a tie        ; version=5.7.22   ; i830:version=8.0.31|i820:version=8.0.31|i810:version=8.0.31 ; i730
             skips replicas with rule must_not       ; ''               ; i830:rule=must_not|i820:rule=must_not    ; i810

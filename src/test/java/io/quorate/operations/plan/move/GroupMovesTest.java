@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Moves in a replication group of db1 and db2 that has asynchronous replicas. */
+/** Tests moving the asynchronous replicas of a Group Replication group whose members are db1 and db2. */
 class GroupMovesTest {
 
     private static final String GROUP_TOPOLOGY = """

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Moves by Pseudo-GTID matching. */
+/** Tests the operations that move replicas by Pseudo-GTID matching. */
 class MatchTest {
 
     private static final String TOPOLOGY = """

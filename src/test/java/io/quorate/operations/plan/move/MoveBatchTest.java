@@ -69,7 +69,7 @@ class MoveBatchTest {
                 db1 primary
                 + db2 gtid=1-900 no-log-updates
                 + db3 gtid=1-900
-                """)).startsWith("cannot-replicate: none of them can be moved: db3:3306: ");
+                """)).startsWith("cannot-replicate: none of the replicas can be moved: db3:3306: ");
     }
 
     @Test

@@ -8,7 +8,7 @@ import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.recovery.plan.failover.FailoverRanking;
 
-/** Plans operations on topologies in text form. */
+/** Helpers that plan an operation on a topology given as text. */
 final class PlanFixtures {
 
     private PlanFixtures() {}

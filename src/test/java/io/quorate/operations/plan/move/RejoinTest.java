@@ -118,7 +118,7 @@ class RejoinTest {
                 + db4 gtid=1-900
                 """).prediction().risks())
                 .containsExactly(
-                        "db1:3306 is writable now; its writers will get errors", "1 replica of db1:3306 comes with it");
+                        "db1:3306 is writable now; its writers will get errors", "1 replica of db1:3306 will rejoin with it");
     }
 
     @Test
@@ -157,7 +157,7 @@ class RejoinTest {
 
     /**
      * The successor's sequence number advances with any write, so a higher number does not prove that it has the
-     * server's transactions.
+     * rejoining server's transactions.
      */
     @Test
     void onMariaDbTheSuccessorsBinlogStateMustContainTheServersWrites() {

@@ -72,7 +72,7 @@ class RelocateTest {
                    db3:3306: replicate from db1:3306 starting at the executed position of db3:3306
                 """)
                 .contains("""
-                2. Stop both
+                2. Stop replication on both servers
                    db3:3306: stop replication
                 """)
                 .contains("db3:3306: replicate from db2:3306 starting at ");
@@ -130,7 +130,7 @@ class RelocateTest {
                 + db3
                 """;
         assertThat(planText(move, topologyText)).isEqualTo("""
-                1. Stop both
+                1. Stop replication on both servers
                    db2:3306: stop replication
                    db2:3306: read replication position
                    db3:3306: stop replication
@@ -200,7 +200,7 @@ class RelocateTest {
                   + db4
                     + db2
                 """))
-                .isEqualTo("ring: db2:3306 replicates from db3:3306, directly or through others");
+                .isEqualTo("ring: db2:3306 replicates from db3:3306, directly or indirectly");
         assertThat(refusal(new Relocate(key("db2"), key("db2")), TOPOLOGY))
                 .isEqualTo("ring: db2:3306 cannot replicate from itself");
     }

@@ -55,7 +55,7 @@ class ServerOperationsTest {
     private static RefusalCode refusalCode(PlanningResult planningResult) {
         return planningResult.fold(
                 ready -> {
-                    throw new AssertionError("not refused: " + ready.plan());
+                    throw new AssertionError("expected a refusal, but got this plan: " + ready.plan());
                 },
                 PlanningResult.Refusal::code);
     }
@@ -318,9 +318,9 @@ class ServerOperationsTest {
     void purgesBinlogsThatAllReplicasHaveExecuted() {
         String topology = "db1 binlog=bin.1000000:500\n+ db2 exec=bin.1000000:200";
         assertThat(steps(plan(topology, purge("bin.999999"))))
-                .containsExactly("db1: delete its binary logs before bin.999999, if no more than 1 read them");
+                .containsExactly("db1: delete its binary logs before bin.999999, if no more than 1 connection(s) read them");
         assertThat(steps(plan(topology, new PurgeLogs(key("db1"), Optional.empty(), false))))
-                .containsExactly("db1: delete its binary logs before bin.1000000, if no more than 1 read them");
+                .containsExactly("db1: delete its binary logs before bin.1000000, if no more than 1 connection(s) read them");
     }
 
     @Test

@@ -106,30 +106,30 @@ class TrimmedJournalTest {
             try {
                 append(List.of(new Write.HardState(1, Optional.empty())), true);
                 for (int i = 0; i < EVENTS; i++) {
-                    append(writes(random), random.nextInt(5) > 0);
+                    append(randomWrites(random), random.nextInt(5) > 0);
                     if (random.nextInt(4) == 0) {
                         restartAndVerify();
                     }
                 }
                 restartAndVerify();
             } catch (RuntimeException | AssertionError e) {
-                throw new AssertionError("journal of seed " + (seed + number) + ": " + journal, e);
+                throw new AssertionError("replay failed for the journal of seed " + (seed + number) + ": " + journal, e);
             }
         }
     }
 
-    private List<Write> writes(Random random) {
+    private List<Write> randomWrites(Random random) {
         List<Write> writes = new ArrayList<>();
         DurableState state = durable;
         for (int i = random.nextInt(3); i >= 0; i--) {
-            Write write = write(random, state);
+            Write write = randomWrite(random, state);
             state = state.with(write);
             writes.add(write);
         }
         return writes;
     }
 
-    private Write write(Random random, DurableState state) {
+    private Write randomWrite(Random random, DurableState state) {
         Log log = state.log();
         long snapshotIndex = state.snapshotIndex();
         long entriesAfterSnapshot = log.lastIndex() - snapshotIndex;

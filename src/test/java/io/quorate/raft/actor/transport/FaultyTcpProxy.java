@@ -110,7 +110,7 @@ final class FaultyTcpProxy implements AutoCloseable {
                 }
             }
         } catch (IOException reset) {
-            // Passed on by closing both sockets.
+            // Closing both sockets below passes the failure on to the other side.
         }
         close(connection);
     }
@@ -118,7 +118,7 @@ final class FaultyTcpProxy implements AutoCloseable {
     private static void close(Connection connection) {
         try (Socket client = connection.client;
                 Socket server = connection.server) {
-            // Closes both.
+            // The try-with-resources statement closes both sockets.
         } catch (IOException alreadyClosed) {
             // Nothing is left to release.
         }

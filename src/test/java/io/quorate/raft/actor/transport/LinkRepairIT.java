@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real Artery transports in this process. These tests also guard the use of Akka's internals. */
+/** Tests link repair with real Artery transports. Also detects changes to the Akka internals that it relies on. */
 class LinkRepairIT {
 
     private final List<TransportEndpoint> endpoints = new ArrayList<>();
@@ -39,7 +39,7 @@ class LinkRepairIT {
         awaitExchange(a, b);
         a.cluster().join(a.cluster().selfAddress());
         b.cluster().join(a.cluster().selfAddress());
-        await("both are members").until(() -> a.cluster().state().members().size() == 2);
+        await("both nodes are Akka Cluster members").until(() -> a.cluster().state().members().size() == 2);
 
         a.quarantine(b, false);
         awaitExchange(a, b);
@@ -94,7 +94,7 @@ class LinkRepairIT {
         unreachable.faultyTcpProxy.blackHoleNewConnections();
         TransportEndpoint sender = start(true);
 
-        await("a reconnect").until(() -> {
+        await("the sender reconnects").until(() -> {
             sender.send(unreachable, 0);
             return unreachable.faultyTcpProxy.connections(MESSAGE_STREAM) >= 2;
         });
@@ -111,7 +111,7 @@ class LinkRepairIT {
 
         long before = b.faultyTcpProxy.connections(CONTROL_STREAM);
         b.faultyTcpProxy.blackHole(stream -> stream == CONTROL_STREAM);
-        await("a new control connection").until(() -> b.faultyTcpProxy.connections(CONTROL_STREAM) > before);
+        await("a new control connection is opened").until(() -> b.faultyTcpProxy.connections(CONTROL_STREAM) > before);
 
         b.faultyTcpProxy.blackHole(stream -> stream == MESSAGE_STREAM);
         awaitExchange(a, b);
@@ -127,7 +127,7 @@ class LinkRepairIT {
         awaitExchange(a, dead);
         endpoints.remove(dead);
         dead.close();
-        await("a round trip")
+        await("a round trip is recorded")
                 .until(() -> a.transport.answeredAtNanos(slow.address()).isPresent());
         long connections = slow.faultyTcpProxy.connections(MESSAGE_STREAM);
 

@@ -61,7 +61,7 @@ class TlsFailureLogTest {
         assertThat(messages())
                 .singleElement()
                 .asString()
-                .endsWith("its certificate (CN=stranger for 127.0.0.1, issued by CN=other) is not signed by"
+                .endsWith("the peer's certificate (CN=stranger for 127.0.0.1, issued by CN=other) is not signed by"
                         + " a CA that this node trusts");
     }
 
@@ -77,8 +77,8 @@ class TlsFailureLogTest {
                         node.createServerSSLEngine("127.0.0.1", 1).unwrap(plain, ByteBuffer.allocate(BUFFER_BYTES)))
                 .isInstanceOf(SSLException.class);
         assertThat(messages()).hasSize(2);
-        assertThat(messages().get(0)).endsWith("it presented no certificate");
-        assertThat(messages().get(1)).contains("it does not speak TLS");
+        assertThat(messages().get(0)).endsWith("the peer presented no certificate");
+        assertThat(messages().get(1)).contains("the peer does not use TLS");
     }
 
     private List<String> messages() {

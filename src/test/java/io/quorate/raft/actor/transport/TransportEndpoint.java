@@ -82,7 +82,7 @@ final class TransportEndpoint implements AutoCloseable {
         return Cluster.get(system.classicSystem());
     }
 
-    /** Returns the message's number. */
+    /** Sends a message with a payload of the given size, and returns its sequence number. */
     long send(TransportEndpoint to, int bytes) {
         long number = SEQUENCE.incrementAndGet();
         transport.send(
@@ -109,7 +109,8 @@ final class TransportEndpoint implements AutoCloseable {
         return received.stream().anyMatch(other -> other > number);
     }
 
-    /** Does what Artery does when its control stream fails, or, if harmless, what Akka Cluster does to a removed member. */
+    /** Quarantines the peer, as Artery does when its control stream fails. With {@code harmless} set, quarantines it as
+     * Akka Cluster does when a member is removed. */
     void quarantine(TransportEndpoint peer, boolean harmless) {
         Address address = peer.cluster().selfAddress();
         var provider = (RemoteActorRefProvider) ((ExtendedActorSystem) system.classicSystem()).provider();
@@ -119,7 +120,7 @@ final class TransportEndpoint implements AutoCloseable {
                 .uniqueRemoteAddress()
                 .get()
                 .uid();
-        artery.quarantine(address, Option.apply(uid), "by the test", harmless);
+        artery.quarantine(address, Option.apply(uid), "quarantined by the test", harmless);
     }
 
     @Override

@@ -110,12 +110,12 @@ class WireSerializerTest {
             byte[] good = serializer.toBinary(new WireMessage(HEADER, payload));
             for (int length = 0; length < good.length; length++) {
                 byte[] truncated = Arrays.copyOf(good, length);
-                assertThat(isRefused(truncated)).as("cut to %d", length).isTrue();
+                assertThat(isRefused(truncated)).as("message truncated to %d bytes", length).isTrue();
             }
             for (int at = 0; at < good.length; at++) {
                 byte[] flipped = good.clone();
                 flipped[at] ^= 0x40;
-                assertThat(isRefused(flipped)).as("flipped at %d", at).isTrue();
+                assertThat(isRefused(flipped)).as("bit flipped at offset %d", at).isTrue();
             }
         }
     }

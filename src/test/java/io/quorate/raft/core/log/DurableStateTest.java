@@ -26,9 +26,9 @@ class DurableStateTest {
 
     @Test
     void theTermNeverDecreasesAndAllowsOneVote() {
-        assertThatThrownBy(() -> FOUR_ENTRIES.with(new Write.HardState(1, A))).hasMessageContaining("terms never fall");
+        assertThatThrownBy(() -> FOUR_ENTRIES.with(new Write.HardState(1, A))).hasMessageContaining("the term cannot decrease");
         assertThatThrownBy(() -> FOUR_ENTRIES.with(new Write.HardState(2, B)))
-                .hasMessageContaining("a second vote in term 2");
+                .hasMessageContaining("cannot change the vote in term 2");
         assertThat(FOUR_ENTRIES.with(new Write.HardState(2, A)).votedFor()).isEqualTo(A);
         assertThat(FOUR_ENTRIES.with(new Write.HardState(3, B)).votedFor()).isEqualTo(B);
     }
@@ -41,7 +41,7 @@ class DurableStateTest {
         assertThatThrownBy(() -> FOUR_ENTRIES.with(new Write.Splice(6, List.of(entry(6, 5)))))
                 .hasMessageContaining("a gap");
         assertThatThrownBy(() -> FOUR_ENTRIES.with(new Write.Splice(3, List.of(entry(4, 5)))))
-                .hasMessageContaining("elsewhere");
+                .hasMessageContaining("do not start at index");
     }
 
     @Test
@@ -54,9 +54,9 @@ class DurableStateTest {
         assertThat(dropped.log().lastIndex()).isEqualTo(3);
         assertThat(dropped.log().lastTerm()).isEqualTo(9);
         assertThat(dropped.lastStampMillis()).isEqualTo(77);
-        assertThatThrownBy(() -> kept.with(new Write.Install(snapshot(2, 1)))).hasMessageContaining("over one of 3");
+        assertThatThrownBy(() -> kept.with(new Write.Install(snapshot(2, 1)))).hasMessageContaining("is not newer than the current snapshot at index 3");
         assertThatThrownBy(() -> kept.with(new Write.Splice(3, List.of(entry(3, 5)))))
-                .hasMessageContaining("would replace what the snapshot of 3 has");
+                .hasMessageContaining("would overwrite part of the snapshot at index 3");
     }
 
     @Test
@@ -65,8 +65,8 @@ class DurableStateTest {
         assertThat(compacted.log().firstIndex()).isEqualTo(2);
         assertThat(compacted.snapshotIndex()).isEqualTo(3);
         assertThatThrownBy(() -> FOUR_ENTRIES.with(new Write.Compact(snapshot(3, 2), 5)))
-                .hasMessageContaining("would not join");
+                .hasMessageContaining("would leave a gap after the snapshot");
         assertThatThrownBy(() -> FOUR_ENTRIES.with(new Write.Compact(snapshot(3, 1), 2)))
-                .hasMessageContaining("is none of");
+                .hasMessageContaining("does not match the log");
     }
 }

@@ -94,7 +94,7 @@ class LogTest {
     void rejectsGapsDecreasingTermsAndOutOfRangeIndexes() {
         assertThatThrownBy(() -> log(1).append(List.of(entry(3, 1)))).hasMessageContaining("cannot follow entry 1");
         assertThatThrownBy(() -> log(2).append(List.of(entry(2, 1)))).hasMessageContaining("cannot follow");
-        assertThatThrownBy(() -> log(1, 1).dropBefore(3).truncate(2)).hasMessageContaining("cannot cut at 2");
+        assertThatThrownBy(() -> log(1, 1).dropBefore(3).truncate(2)).hasMessageContaining("cannot truncate at index 2");
         assertThatThrownBy(() -> log(1).entry(2)).isInstanceOf(IndexOutOfBoundsException.class);
     }
 

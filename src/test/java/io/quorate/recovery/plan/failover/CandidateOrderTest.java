@@ -9,7 +9,7 @@ import io.quorate.recovery.plan.RecoveryPlan;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import org.junit.jupiter.api.Test;
 
-/** Candidate order by replica state alone. In {@code SIX_REPLICAS}, a higher number in the name means more progress. */
+/** Tests how candidates are ranked. In {@code SIX_REPLICAS}, a higher number in the name means more transactions. */
 class CandidateOrderTest {
 
     private static final String SIX_REPLICAS = """

@@ -17,39 +17,42 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The new primary must have complete data, and a failover is refused only if it would put data at risk. */
+/**
+ * The new primary must have complete data, and a failover is refused only if it would put data at risk. A donor is a
+ * replica from which the successor copies missing transactions.
+ */
 class CompleteDataTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
-            # case                        | primary and replicas                                                       | new | donor | lost
-            all errant                    | ;+ b errant=1;+ c errant=1                                                 | b | '' | ''
-            all errant on MariaDB         | mariadb;+ b mariadb gtid=0-1-1000,0-2-1001;+ c mariadb gtid=0-1-1000,0-3-1001 | b | '' | ''
-            errant outweighs prefer       | ;+ b errant=1 rule=prefer;+ c rule=prefer_not                              | c | '' | ''
-            errant and ahead              | ;+ b errant=1;+ c gtid=1-970                                               | c | b  | ''
-            errant and ahead on MariaDB   | mariadb gtid=0-1-900;+ b mariadb gtid=0-2-901,0-1-930;+ c mariadb gtid=0-1-900 | c | b | ''
-            errant, purged and ahead      | ;+ b errant=1 purged=b:1;+ c gtid=1-970                                    | b | '' | c
-            minority format               | format=MIXED;+ b rule=prefer;+ c format=MIXED rule=must_not                | b | '' | ''
-            minority version, only one    | ;+ b version=8.4.3;+ c rule=must_not                                       | b | '' | c
-            minority version ranks last   | ;+ b version=8.4.3 rule=prefer;+ c                                         | c | '' | ''
-            minority version and ahead    | ;+ b version=8.4.3;+ c gtid=1-970                                          | b | '' | c
-            filtered                      | ;+ b filtered rule=prefer;+ c                                              | c | '' | ''
-            filtered against errant       | ;+ b filtered;+ c errant=1                                                 | c | '' | ''
-            filtered is no donor          | ;+ b filtered rule=must_not;+ c gtid=1-970                                 | c | '' | b
-            a complete donor is used      | ;+ b filtered;+ c gtid=1-970 rule=prefer;+ d                               | c | d  | ''
-            below a filtered intermediate | ;+ m refused filtered;  + b;+ c                                            | c | '' | m
-            nor is that one a donor       | ;+ m refused filtered;  + n refused;    + b;+ c gtid=1-970                 | c | '' | b m n
-            blocked applier               | ;+ b waits-for=lock gtid=1-990 retrieved=1-1000 rule=prefer;+ c errant=1   | c | '' | ''
-            a free donor comes first      | ;+ b waits-for=lock gtid=1-970 retrieved=1-1000;+ c gtid=1-970 rule=prefer;+ d | c | d | ''
-            blocked, only one             | ;+ b waits-for=lock gtid=1-990 retrieved=1-1000                            | b | '' | ''
-            broken applier gives its part | ;+ b sql-error gtid=1-990 retrieved=1-1000;+ c gtid=1-970                  | c | b  | b
-            filtered earlier              | ;+ b tag=incomplete-data;+ c                                               | c | '' | ''
-            binlog filter                 | ;+ b binlog-filter=x;+ c                                                   | c | '' | ''
-            binlog filter of the primary  | binlog-filter=x;+ b binlog-filter=x;+ c                                    | b | '' | ''
-            missing privilege             | ;+ b lacks=RELOAD rule=prefer;+ c gtid=1-970                               | c | b  | ''
-            different on purpose          | ;+ b errant=1-500 rule=must_not;+ c gtid=1-999                             | c | '' | b
-            ambiguous MariaDB position    | mariadb gtid=0-1-900;+ b mariadb gtid=0-1-903,0-2-905;+ c mariadb gtid=0-1-900| b | '' | ''
-            in-flight lead decides nothing| ;+ b gtid=1-1001;+ c gtid=1-1003                                           | b | c  | ''
+            # case                           | primary and replicas                                                       | new | donor | lost
+            all replicas are errant          | ;+ b errant=1;+ c errant=1                                                 | b | '' | ''
+            all MariaDB replicas are errant  | mariadb;+ b mariadb gtid=0-1-1000,0-2-1001;+ c mariadb gtid=0-1-1000,0-3-1001 | b | '' | ''
+            preferred replica is errant      | ;+ b errant=1 rule=prefer;+ c rule=prefer_not                              | c | '' | ''
+            errant replica is ahead          | ;+ b errant=1;+ c gtid=1-970                                               | c | b  | ''
+            errant MariaDB replica is ahead  | mariadb gtid=0-1-900;+ b mariadb gtid=0-2-901,0-1-930;+ c mariadb gtid=0-1-900 | c | b | ''
+            errant GTIDs were purged         | ;+ b errant=1 purged=b:1;+ c gtid=1-970                                    | b | '' | c
+            minority binlog format           | format=MIXED;+ b rule=prefer;+ c format=MIXED rule=must_not                | b | '' | ''
+            sole candidate has newer version | ;+ b version=8.4.3;+ c rule=must_not                                       | b | '' | c
+            newer version ranks last         | ;+ b version=8.4.3 rule=prefer;+ c                                         | c | '' | ''
+            newer version is ahead           | ;+ b version=8.4.3;+ c gtid=1-970                                          | b | '' | c
+            preferred replica is filtered    | ;+ b filtered rule=prefer;+ c                                              | c | '' | ''
+            errant ranks above filtered      | ;+ b filtered;+ c errant=1                                                 | c | '' | ''
+            filtered replica is not a donor  | ;+ b filtered rule=must_not;+ c gtid=1-970                                 | c | '' | b
+            unfiltered donor is used         | ;+ b filtered;+ c gtid=1-970 rule=prefer;+ d                               | c | d  | ''
+            replica of a filtered source     | ;+ m refused filtered;  + b;+ c                                            | c | '' | m
+            no donor below a filtered source | ;+ m refused filtered;  + n refused;    + b;+ c gtid=1-970                 | c | '' | b m n
+            applier is blocked               | ;+ b waits-for=lock gtid=1-990 retrieved=1-1000 rule=prefer;+ c errant=1   | c | '' | ''
+            unblocked donor is preferred     | ;+ b waits-for=lock gtid=1-970 retrieved=1-1000;+ c gtid=1-970 rule=prefer;+ d | c | d | ''
+            sole candidate is blocked        | ;+ b waits-for=lock gtid=1-990 retrieved=1-1000                            | b | '' | ''
+            donor has an applier error       | ;+ b sql-error gtid=1-990 retrieved=1-1000;+ c gtid=1-970                  | c | b  | b
+            replica was filtered earlier     | ;+ b tag=incomplete-data;+ c                                               | c | '' | ''
+            replica has a binlog filter      | ;+ b binlog-filter=x;+ c                                                   | c | '' | ''
+            same binlog filter as primary    | binlog-filter=x;+ b binlog-filter=x;+ c                                    | b | '' | ''
+            missing privilege                | ;+ b lacks=RELOAD rule=prefer;+ c gtid=1-970                               | c | b  | ''
+            errant replica has must_not      | ;+ b errant=1-500 rule=must_not;+ c gtid=1-999                             | c | '' | b
+            ambiguous MariaDB position       | mariadb gtid=0-1-900;+ b mariadb gtid=0-1-903,0-2-905;+ c mariadb gtid=0-1-900| b | '' | ''
+            small lead is ignored            | ;+ b gtid=1-1001;+ c gtid=1-1003                                           | b | c  | ''
             """)
     void choosesTheSuccessorDonorsAndLostReplicas(
             String name, String servers, String successor, String donors, String lost) {

@@ -35,16 +35,16 @@ class CompleteSuccessorTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
-            gap on MariaDB       | * mariadb;a refused gtid=0-2-37,0-1-42;+ b rule=prefer gtid=0-2-7,0-1-42;+ c gtid=0-2-37,0-1-42 | c
-            only a sibling shows | * mariadb;a refused gtid=0-2-7;+ b rule=prefer gtid=0-2-7;+ c gtid=0-2-37                       | c
-            gap on MySQL         | a refused gtid=1-5,b:1-37;+ b rule=prefer gtid=1-5,b:1-7;+ c gtid=1-5,b:1-37                    | c
-            own UUID, not read   | a refused gtid=b:1-37;+ b rule=prefer gtid=b:1-7 read=bin.000001:4;+ c gtid=b:1-37              | c
-            gap is no donor      | a refused gtid=1-40;+ b gtid=1-7,9-40;+ c gtid=1-39                                             | c
-            downtimed            | a refused;+ b downtime=1h rule=prefer;+ c errant=1                                              | c
-            downtimed, alone     | a refused;+ b downtime=1h                                                                       | b
-            downtime is over     | a refused;+ b downtime-over;+ c                                                                 | b
-            cluster is downtimed | * cluster-downtime=1h;a refused;+ b;+ c                                                         | b
-            several channels     | a refused;+ b also-from=x rule=prefer;+ c                                                       | c
+            gap on MariaDB                    | * mariadb;a refused gtid=0-2-37,0-1-42;+ b rule=prefer gtid=0-2-7,0-1-42;+ c gtid=0-2-37,0-1-42 | c
+            gap is visible only on a sibling  | * mariadb;a refused gtid=0-2-7;+ b rule=prefer gtid=0-2-7;+ c gtid=0-2-37                       | c
+            gap on MySQL                      | a refused gtid=1-5,b:1-37;+ b rule=prefer gtid=1-5,b:1-7;+ c gtid=1-5,b:1-37                    | c
+            unread GTIDs of its own UUID      | a refused gtid=b:1-37;+ b rule=prefer gtid=b:1-7 read=bin.000001:4;+ c gtid=b:1-37              | c
+            no catch-up from replica with gap | a refused gtid=1-40;+ b gtid=1-7,9-40;+ c gtid=1-39                                             | c
+            preferred replica is downtimed    | a refused;+ b downtime=1h rule=prefer;+ c errant=1                                              | c
+            sole replica is downtimed         | a refused;+ b downtime=1h                                                                       | b
+            downtime is over                  | a refused;+ b downtime-over;+ c                                                                 | b
+            cluster is downtimed              | * cluster-downtime=1h;a refused;+ b;+ c                                                         | b
+            replica has several channels      | a refused;+ b also-from=x rule=prefer;+ c                                                       | c
             """)
     void promotesWithoutADonor(String name, String topologyText, String successor) {
         RecoveryPlan plan = Plans.plan(planner.preview(failure(topologyText)));
@@ -98,12 +98,12 @@ class CompleteSuccessorTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
-            another has all          | + c                                               | c
-            another has received all | + c gtid=1-990 retrieved=1-1000                   | c
-            another has a free donor | + c gtid=1-980;+ d rule=must_not                  | c
-            only it received the end | + c gtid=1-995                                    | ''
-            the other is blocked     | + c gtid=1-990 retrieved=1-1000 waits-for=lock    | ''
-            the other is excluded    | + c rule=must_not                                 | ''
+            c has applied everything          | + c                                               | c
+            c has received everything         | + c gtid=1-990 retrieved=1-1000                   | c
+            c can catch up from d             | + c gtid=1-980;+ d rule=must_not                  | c
+            only b received everything        | + c gtid=1-995                                    | ''
+            c is blocked                      | + c gtid=1-990 retrieved=1-1000 waits-for=lock    | ''
+            c may not be promoted             | + c rule=must_not                                 | ''
             """)
     void replacesAStalledCandidateOnlyIfNoMoreTransactionsAreLost(String name, String others, String next) {
         PrimaryFailure failure = failure("a refused;+ b rule=prefer gtid=1-990 retrieved=1-1000;" + others);

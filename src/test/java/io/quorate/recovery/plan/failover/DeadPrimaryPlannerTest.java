@@ -226,7 +226,7 @@ class DeadPrimaryPlannerTest {
                 """);
         Preparation preparation =
                 new DeadPrimaryPlanner(DEFAULT.with(Constraints.NONE.withSameRegion(true))).prepare(failure);
-        List<String> reasons = preparation.foldPreparation(freeze -> List.of("goes ahead"), Refusal::reasons);
+        List<String> reasons = preparation.foldPreparation(freeze -> List.of("the failover was not refused"), Refusal::reasons);
         assertThat(reasons)
                 .containsExactly(
                         "no replica of db1:3306 may be promoted",

@@ -26,7 +26,7 @@ final class Plans {
 
     static RecoveryPlan plan(PlanResult result) {
         return result.fold(plan -> plan, refusal -> {
-            throw new AssertionError("refused: " + refusal.reasons());
+            throw new AssertionError("expected a plan, but the failover was refused: " + refusal.reasons());
         });
     }
 
@@ -37,7 +37,7 @@ final class Plans {
     static Refusal refusal(PlanResult result) {
         return result.<Refusal>fold(
                 plan -> {
-                    throw new AssertionError("not refused:\n" + plan);
+                    throw new AssertionError("expected a refusal, but got this plan:\n" + plan);
                 },
                 refusal -> refusal);
     }

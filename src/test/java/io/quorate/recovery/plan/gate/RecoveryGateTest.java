@@ -32,7 +32,7 @@ class RecoveryGateTest {
         assertThat(evaluate(DEAD_PRIMARY, false).isAllowed()).isTrue();
     }
 
-    @ParameterizedTest(name = "{0}, forced {1}: go {2}")
+    @ParameterizedTest(name = "{0}, forced {1}: allowed {2}")
     @CsvSource(textBlock = """
             none,                    false, true
             ended a minute ago,      false, false
@@ -43,8 +43,8 @@ class RecoveryGateTest {
             running,                 true,  false
             running for two hours,   false, false
             running for two hours,   true,  false
-            promoted the failed one, false, false
-            promoted the failed one, true,  true
+            promoted the failed server, false, false
+            promoted the failed server, true,  true
             other cluster,           false, true
             """)
     void earlierRecoveriesBlockDependingOnTheirState(String history, boolean forced, boolean expected) {
@@ -78,7 +78,7 @@ class RecoveryGateTest {
                 failure("db1"),
                 rule(ClusterFilter.ALL),
                 Topologies.parse(DEAD_PRIMARY),
-                new RecoveryGate.GateState(false, List.of(earlierRecovery("promoted the failed one"))),
+                new RecoveryGate.GateState(false, List.of(earlierRecovery("promoted the failed server"))),
                 false,
                 NOW);
         assertThat(answer.objection())
@@ -240,7 +240,7 @@ class RecoveryGateTest {
             case "acknowledged" ->
                 ended(runningRecovery("db1", NOW.minusSeconds(60)), "db2")
                         .acknowledged(new RecoveryRecord.Acknowledgement("me", "seen", NOW));
-            case "promoted the failed one" -> ended(runningRecovery("db0", NOW.minusSeconds(60)), "db1");
+            case "promoted the failed server" -> ended(runningRecovery("db0", NOW.minusSeconds(60)), "db1");
             default -> ended(runningRecovery("db7", NOW.minusSeconds(60)), "db8");
         };
     }

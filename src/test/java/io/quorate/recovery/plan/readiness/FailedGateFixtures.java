@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** For each gate, a cluster whose recovery only that gate blocks. */
+/** For each gate (a precondition of a recovery), builds a cluster that fails that gate and no other. */
 final class FailedGateFixtures {
 
     private static final String DEAD_PRIMARY = "db1 primary refused\n+ db2 io-error\n+ db3 io-error";

@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Each assumption in {@code docs/reference/recovery/readiness.md} changes the result when the probes contradict it. */
+/**
+ * Readiness changes when the probes contradict an assumption in {@code docs/reference/recovery/readiness.md}. In the
+ * tables, {@code SYNC} stands for a semi-sync primary and {@code ACK} for a semi-sync replica.
+ */
 class PremisesTest {
 
     @ParameterizedTest(name = "{0}")

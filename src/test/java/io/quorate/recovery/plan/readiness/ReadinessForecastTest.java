@@ -59,7 +59,7 @@ class ReadinessForecastTest {
                 .anyMatch(sentence -> sentence.endsWith("set-read-only 'db3;id:3306'"));
     }
 
-    /** A simulated failure has no duration, so the message reports only the required one. */
+    /** A simulated failure has no duration, so the message reports only the required duration. */
     @Test
     void reportsTheEvidenceThatAFailoverWouldRequire() {
         Confirmation stricter = new Confirmation(3, Duration.ofSeconds(5), 4);
@@ -97,7 +97,7 @@ class ReadinessForecastTest {
                 .contains(new Warning(
                         Warning.Kind.FEW_WITNESSES,
                         "only 1 replica of db1:3306 answers, and FailureConfirmationReplicas requires 2:"
-                                + " its confirmation would be enough"));
+                                + " its confirmation alone would trigger a failover"));
     }
 
     /**

@@ -20,7 +20,7 @@ class GroupMemberPlannerTest {
                   + db6 io-error
                 + db3 group=g group-role=SECONDARY group-state=ONLINE dc=b
                 + db4 group=g group-role=SECONDARY group-state=ONLINE dc=a
-                """)).isEqualTo("db5, db6 go below db3: an online member of the same replication group\n");
+                """)).isEqualTo("db5, db6 move below db3: an online member of the same replication group\n");
     }
 
     @Test
@@ -32,7 +32,7 @@ class GroupMemberPlannerTest {
                 + db3 group=g group-role=SECONDARY group-state=RECOVERING
                 + db4 refused group=g group-role=SECONDARY group-state=ONLINE
                 + db7
-                """)).isEqualTo("db5 goes below db1: an online member of the same replication group\n");
+                """)).isEqualTo("db5 moves below db1: an online member of the same replication group\n");
     }
 
     @Test

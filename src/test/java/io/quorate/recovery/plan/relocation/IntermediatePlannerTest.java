@@ -28,7 +28,7 @@ class IntermediatePlannerTest {
                 + db3 dc=b
                 + db4 dc=a rule=prefer
                 """)).isEqualTo("""
-                db5, db6 go below db3: a sibling of db2 in the same data center
+                db5, db6 move below db3: a sibling of db2 in the same data center
                 """);
     }
 
@@ -43,8 +43,8 @@ class IntermediatePlannerTest {
                 + db5 %s
                   + db6
                 """;
-        assertThat(simulate(topologyText.formatted("", "rule=prefer", ""))).startsWith("db9 goes below db4");
-        assertThat(simulate(topologyText.formatted("", "", ""))).startsWith("db9 goes below db5");
+        assertThat(simulate(topologyText.formatted("", "rule=prefer", ""))).startsWith("db9 moves below db4");
+        assertThat(simulate(topologyText.formatted("", "", ""))).startsWith("db9 moves below db5");
     }
 
     @Test
@@ -65,7 +65,7 @@ class IntermediatePlannerTest {
                     + db2 refused
                       + db5 io-error
                     + db3 %s
-                    """.formatted(fault))).as(fault).isEqualTo("db5 goes below db1: the source of db2\n");
+                    """.formatted(fault))).as(fault).isEqualTo("db5 moves below db1: the source of db2\n");
         }
     }
 
@@ -90,7 +90,7 @@ class IntermediatePlannerTest {
                   + db5 io-error
                 + db3
                 """, policy, RecoveryPolicy.LostServers.DEFAULT))
-                .isEqualTo("db5 goes below db1: the source of db2\n");
+                .isEqualTo("db5 moves below db1: the source of db2\n");
     }
 
     @Test
@@ -102,8 +102,8 @@ class IntermediatePlannerTest {
                   + db6 io-error dc=b gtid=1-905
                   + db7 io-error dc=b gtid=1-903
                 """)).isEqualTo("""
-                db6 goes below db1: the source of db2; it replaces db2
-                db5, db7 go below db6: it has replaced their source
+                db6 moves below db1: the source of db2; it replaces db2
+                db5, db7 move below db6: it has replaced their source
                 """);
     }
 
@@ -116,8 +116,8 @@ class IntermediatePlannerTest {
                   + db6 io-error dc=b
                 + db3 dc=c
                 """)).isEqualTo("""
-                db5 goes below db3: a sibling of db2 in another data center; it replaces db2
-                db6 goes below db5: it has replaced their source
+                db5 moves below db3: a sibling of db2 in another data center; it replaces db2
+                db6 moves below db5: it has replaced their source
                 """);
     }
 
@@ -127,7 +127,7 @@ class IntermediatePlannerTest {
                 db1 primary
                 + db2 refused
                   + db5 io-error
-                """)).isEqualTo("db5 goes below db1: the source of db2\n");
+                """)).isEqualTo("db5 moves below db1: the source of db2\n");
     }
 
     @Test
@@ -139,8 +139,8 @@ class IntermediatePlannerTest {
                   + db6 io-error gtid=1-500
                 + db3 gtid=1-1000 purged=1-600
                 """)).isEqualTo("""
-                db5 goes below db3: a sibling of db2 in the same data center
-                db6 goes below db1: the source of db2
+                db5 moves below db3: a sibling of db2 in the same data center
+                db6 moves below db1: the source of db2
                 """);
     }
 
@@ -154,11 +154,11 @@ class IntermediatePlannerTest {
                 + db3
                 """;
         assertThat(simulate(topologyText, "db6 below db3")).isEqualTo("""
-                db5, db6 go below db3: a sibling of db2 in the same data center
-                db6 goes below db1: the source of db2
+                db5, db6 move below db3: a sibling of db2 in the same data center
+                db6 moves below db1: the source of db2
                 """);
         assertThat(simulate(topologyText, "db6 below db3", "db6 below db1")).endsWith("""
-                db6 goes below db1: the source of db2
+                db6 moves below db1: the source of db2
                 db6 stays
                 """);
     }
@@ -171,8 +171,8 @@ class IntermediatePlannerTest {
                   + db5 io-error
                   + db6 io-error
                 """, "db5 below db1")).isEqualTo("""
-                db5 goes below db1: the source of db2; it replaces db2
-                db6 goes below db1: the source of db2
+                db5 moves below db1: the source of db2; it replaces db2
+                db6 moves below db1: the source of db2
                 db5 stays
                 """);
     }
@@ -186,9 +186,9 @@ class IntermediatePlannerTest {
                   + db6 io-error no-gtid
                 + db3
                 """)).isEqualTo("""
-                db5 goes below db3: a sibling of db2 in the same data center
-                db6 stays: not below db3: it replicates by file and position; enable-gtid, or move it step by step; not below\
-                 db1: it replicates by file and position; enable-gtid, or move it step by step
+                db5 moves below db3: a sibling of db2 in the same data center
+                db6 stays: cannot move below db3: it replicates by file and position; run enable-gtid, or move it step by step; cannot move below\
+                 db1: it replicates by file and position; run enable-gtid, or move it step by step
                 """);
     }
 
@@ -200,7 +200,7 @@ class IntermediatePlannerTest {
                 + db2 refused
                   + db5 io-error
                 + db3
-                """)).startsWith("db5 stays: not below db3: ").contains("set AutoPseudoGTID");
+                """)).startsWith("db5 stays: cannot move below db3: ").contains("set AutoPseudoGTID");
     }
 
     @Test
@@ -212,7 +212,7 @@ class IntermediatePlannerTest {
                   + db6 refused
                 + db3
                 """)).isEqualTo("""
-                db5 goes below db3: a sibling of db2 in the same data center
+                db5 moves below db3: a sibling of db2 in the same data center
                 db6 stays: it is unreachable
                 """);
     }
@@ -236,8 +236,8 @@ class IntermediatePlannerTest {
                         new RecoveryPolicy.LostServers(
                                 true, Duration.ZERO, "me", Duration.ofSeconds(1), Optional.of(Duration.ofMinutes(10)))))
                 .isEqualTo("""
-                        db6, db7 go below db3: a sibling of db2 in the same data center
-                        db5, db8 go below db3: a sibling of db2 in the same data center
+                        db6, db7 move below db3: a sibling of db2 in the same data center
+                        db5, db8 move below db3: a sibling of db2 in the same data center
                         """);
     }
 

@@ -172,9 +172,9 @@ class InterruptedRecoveriesTest {
         assertThat(log.steps("u1"))
                 .satisfiesExactly(
                         first -> assertThat(first).contains("within 20 s", "stopped on db2:3306, db3:3306"),
-                        second -> assertThat(second).isEqualTo("left: db2:3306 replicates from db1:3306, read-only"),
+                        second -> assertThat(second).isEqualTo("last known state: db2:3306 replicates from db1:3306, read-only"),
                         third -> assertThat(third)
-                                .isEqualTo("left: db3:3306 does not replicate from its source db1:3306, read-only"));
+                                .isEqualTo("last known state: db3:3306 does not replicate from its source db1:3306, read-only"));
     }
 
     @Test
@@ -183,7 +183,7 @@ class InterruptedRecoveriesTest {
         log.propose(new RecoveryChange.RecordIntent(
                 "u1", 1, new RecoveryRecord.RecoveryIntent(List.of(), Optional.of(Topologies.key("db9")))));
         checkAt(0, 20);
-        assertThat(log.steps("u1")).last().isEqualTo("left: db9:3306 was not seen by this node");
+        assertThat(log.steps("u1")).last().isEqualTo("last known state: db9:3306 was not seen by this node");
     }
 
     @Test
@@ -218,7 +218,7 @@ class InterruptedRecoveriesTest {
 
     @Test
     void doesNotResumeAForcedFailoverThatWasReportedAsNotAttempted() {
-        // The log has the registration, as it does after a lost reply, and so refuses it now.
+        // The Raft log already has the registration, as after a lost reply, so it refuses the runner's registration.
         register(EPOCH);
         assertThat(runner.run(forced("u1", failure("force-master-failover"))))
                 .isInstanceOf(RecoveryOutcome.NotAttempted.class);

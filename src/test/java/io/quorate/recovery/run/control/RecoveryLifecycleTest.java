@@ -145,7 +145,7 @@ class RecoveryLifecycleTest {
         incident.recover();
         assertThat(incident.log.changeTypes())
                 .filteredOn(kind -> kind.endsWith("Tag"))
-                .as("the original timeout of each repointed replica")
+                .as("a tag temporarily stores the original timeout of each repointed replica")
                 .containsExactlyInAnyOrder("PutTag", "DeleteTag", "PutTag", "DeleteTag");
         assertThat(incident.log.changeTypes())
                 .filteredOn(kind -> !kind.endsWith("Tag"))
@@ -155,7 +155,7 @@ class RecoveryLifecycleTest {
                         "RecordIntent",
                         "RecordIntent",
                         "PublishSuccessor",
-                        "Follow",
+                        "RenameCluster",
                         "EndDowntime",
                         "BeginDowntime",
                         "MarkHooksPending",

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** An older release records no evidence for a takeover, and its intent also names replicas that an operator stopped. */
+/**
+ * Resumes a takeover that an older Quorate release began. That release recorded no evidence for a takeover,
+ * and the replicas listed in its recovery intent include those that an operator had stopped.
+ */
 @Timeout(60)
 class OlderReleaseTest {
 

@@ -383,7 +383,7 @@ class TakeoverTest {
         assertThat(fixture.sourceOf("db1")).contains(key("db2"));
     }
 
-    /** The lease returns after it has kept the failover from setting the running primary read-only. */
+    /** The node regains its leader lease only after the step that sets the primary read-only was refused. */
     @Test
     void aForcedFailoverDoesNotSkipReadOnlyWhileTheLeaseIsInDoubt() {
         fixture.duringHook.put(HookPoint.PRE_FAILOVER, () -> fixture.log.elect(7));
@@ -465,7 +465,7 @@ class TakeoverTest {
                         "configureSemiSync " + new SemiSyncSettings(Duration.ofHours(1), 1, true, true));
     }
 
-    /** Resumes the takeover on a new leader that knows this topology of the old primary's cluster. */
+    /** Resumes the takeover on a new leader, which sees the old primary's cluster as {@code knownTopology}. */
     private static void resume(TakeoverFixture fixture, Topology knownTopology) {
         fixture.log.becomeLeader(9);
         List<RecoveryRecord> interrupted =
@@ -511,7 +511,10 @@ class TakeoverTest {
         assertThat(server.isWritable()).isFalse();
     }
 
-    /** If a lease only lapses for a moment, there is no new leader to attach the old primary. */
+    /**
+     * If the lease lapses only briefly, no new leader is elected, so this node must itself make the old primary a
+     * replica.
+     */
     @Test
     void aNodeWhoseLeaseReturnsFinishesTheTakeover() {
         fixture.tasks = new ThreadTasks(EXECUTOR, InstantSource.system());

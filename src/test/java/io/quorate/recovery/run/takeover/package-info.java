@@ -1,4 +1,4 @@
-/** Planned takeovers on servers in memory. */
+/** Tests of planned takeovers, run against in-memory fake servers. */
 @NullMarked
 package io.quorate.recovery.run.takeover;
 
